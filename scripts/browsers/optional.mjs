@@ -12,6 +12,7 @@ const optional = {
   'api.IDBFactory.databases': ['src/play/control/workers/orphaned-databases.ts'],
   'javascript.builtins.Intl.Segmenter': ['src/core/base/graphemes.ts'],
   'javascript.builtins.Intl.Segments': ['src/core/base/graphemes.ts'],
+  'api.PointerEvent.getCoalescedEvents': ['src/ui/views/stage/stage-pointer.ts'],
   'api.TouchList': ['src/ui/views/diagram/zoom-gestures.ts'],
   'api.TouchEvent': ['src/ui/views/diagram/zoom-gestures.ts'],
 

@@ -49,6 +49,11 @@ export class NoticeBoard {
     this.#set(all.filter((one) => !evicted.includes(one)));
   };
 
+  readonly advise = (advice: string | undefined): void => {
+    this.#keep(({ cause }) => cause.type !== 'gesture');
+    if (advice !== undefined) this.notify('info', advice, undefined, { type: 'gesture' });
+  };
+
   /** Shows the message of an error for as long as it is true. */
   readonly fail = (error: unknown): void => {
     const isServerGone = error instanceof ChunkLoadError && isServedPage();

@@ -297,7 +297,7 @@ function createActions(
   board: NoticeBoard,
   { clusters, show, ...options }: Pick<PlaygroundActions, 'clusters' | 'show'> & Omit<GateOptions, 'store' | 'actions'>,
 ): Omit<PlaygroundActions, 'clusters' | 'show' | 'draft'> & { readonly playFrame: (frameMs: number) => void } {
-  const { notify, fail, dismiss } = board;
+  const { notify, advise, fail, dismiss } = board;
   const attempt: PlaygroundActions['attempt'] = (work) => {
     try {
       work().catch((error: unknown) => error instanceof RealPastError || fail(error));
@@ -326,7 +326,7 @@ function createActions(
       return;
     }
     const { cuts } = changeWorld(view.world, action, shownUs);
-    if ([...view.world.cuts].some((link) => !cuts.has(link))) notify('info', 'The split replaces the earlier cuts.');
+    if ([...view.world.cuts].some((link) => !cuts.has(link))) advise('The split replaces the earlier cuts.');
   };
   return {
     playFrame,
@@ -352,6 +352,7 @@ function createActions(
     undo: () => attempt(gate.undo),
     redo: () => attempt(gate.redo),
     select: (selection) => store.setState({ selection }),
+    advise,
     dismiss,
   };
 }

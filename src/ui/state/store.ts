@@ -223,6 +223,8 @@ export interface PlaygroundActions {
   readonly draft: (line: string) => void;
   /** Shows a notice until its cause ends. By default that is the run shown. */
   readonly notify: (level: Notice['level'], message: string, offer?: Notice['offer'], cause?: NoticeCause) => void;
+  /** Replaces the advice on the last gesture. Undefined only removes it. */
+  readonly advise: (advice: string | undefined) => void;
   readonly dismiss: (noticeId: number) => void;
   /** Opens a part of the screen, and the place that has it. */
   readonly show: (request: ScreenRequest) => void;

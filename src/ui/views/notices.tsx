@@ -29,7 +29,7 @@ function NoticeLine({ notice: { id, level, message, offer, cause } }: { readonly
   }, [actions, id, isLasting]);
   const Icon = level === 'problem' ? CircleAlert : Info;
   return (
-    <div className="notice" data-level={level}>
+    <div className="notice" data-level={level} data-cause={cause.type}>
       <Icon size={18} aria-hidden="true" />
       <p>
         {message}

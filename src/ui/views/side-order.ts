@@ -1,10 +1,11 @@
 import type { NodeId } from '../../core/raft/types.ts';
 
-type Sides = readonly (readonly NodeId[])[];
+export type Sides = readonly (readonly NodeId[])[];
 
 /**
- * Sorts the sides of a partition from left to right, by the places of their nodes on the ring or by `xOf`. The islands and the
- * groups of a split share this order, so that the text "split n4 n5 | n1 n2 n3" matches the picture. If each node is alone, they go by number.
+ * Sorts the sides of a partition from left to right, by the places of their nodes on the ring or by `xOf`. The islands of a new
+ * partition and the groups of a split share this order, so that the text "split n4 n5 | n1 n2 n3" matches the picture. If each node
+ * is alone, they go by number.
  */
 export function orderSides(
   nodes: readonly NodeId[],
@@ -17,6 +18,18 @@ export function orderSides(
   return sides
     .map((side) => nodes.filter((id) => side.includes(id)))
     .sort((one, other) => centerOf(one) - centerOf(other) || firstOf(one) - firstOf(other));
+}
+
+/**
+ * Sorts the sides by where their nodes were `before`. So the sides that remain keep their order, and the parts of a divided side take
+ * its place, in the order in which they are given. A side of new nodes comes last.
+ */
+export function keepOrder(before: Sides, sides: Sides): Sides {
+  const rankOf = (side: readonly NodeId[]): number => {
+    const ranks = side.map((id) => before.findIndex((old) => old.includes(id))).filter((rank) => rank >= 0);
+    return ranks.length === 0 ? before.length : ranks.reduce((sum, rank) => sum + rank) / ranks.length;
+  };
+  return [...sides].sort((one, other) => rankOf(one) - rankOf(other));
 }
 
 /** The place of a node on a ring of radius 1 around the origin, with the first node at the top. */

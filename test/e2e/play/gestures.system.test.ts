@@ -189,6 +189,194 @@ describe.each([
     await page.keyboard.press('Escape');
   });
 
+  const listSides = async (): Promise<readonly string[]> => {
+    const islands = await page
+      .locator('.stage .island > rect')
+      .evaluateAll((all) => all.map((one) => one.getBoundingClientRect().toJSON() as DOMRect));
+    const places = await Promise.all(
+      ['n1', 'n2', 'n3', 'n4', 'n5'].map(async (id) => ({ id, ...(await findCenter(page, id)) })),
+    );
+    return islands
+      .sort((one, other) => one.top - other.top || one.left - other.left)
+      .map(({ left, right, top, bottom }) =>
+        places
+          .filter(({ x, y }) => x > left && x < right && y > top && y < bottom)
+          .map(({ id }) => id)
+          .join(' '),
+      );
+  };
+
+  it('the sides stay where the drops have put them, and the run has the order of the ring', async () => {
+    await startOver(page, 5);
+    await perform([await findCenter(page, 'n2'), await findFreeSpot()], 'Isolate n2');
+    await perform([await findCenter(page, 'n5'), await findCenter(page, 'n2')], 'With n5');
+    expect(await listSides()).toEqual(['n1 n3 n4', 'n2 n5']);
+    expect((await getRun(page)).actions.at(-1)?.action).toEqual({
+      type: 'split',
+      groups: [
+        ['n2', 'n5'],
+        ['n1', 'n3', 'n4'],
+      ],
+    });
+    await perform([await findCenter(page, 'n4'), await findFreeSpot()], 'Isolate n4');
+    expect(await listSides()).toEqual(['n1 n3', 'n2 n5', 'n4']);
+  });
+
+  it('a V cuts off the node that it passes, and its preview has no line between its ends', async () => {
+    await startOver(page, 5);
+    const { x, y } = await findCenter(page, 'n1');
+    const { width } = await boxOf(page, '.stage [data-node=n1] .node-hull');
+    const path = [
+      { x: x - 1.4 * width, y: y - 10 },
+      { x, y: y + width },
+      { x: x + 1.4 * width, y: y - 10 },
+    ];
+    await draw(path, 'Cut off n1');
+    const lines = await page
+      .locator('.gesture .cut-line')
+      .evaluateAll((all) => all.map((one) => one.getBoundingClientRect().toJSON() as DOMRect));
+    expect(
+      lines.map(({ left, right }) => (right < x - width ? 'left' : left > x + width ? 'right' : 'across')),
+    ).toEqual(['left', 'right']);
+    await hand.up();
+    await expect.poll(async () => (await listCuts(page)).filter((link) => link.includes('n1'))).toHaveLength(8);
+  });
+
+  it('a stroke can start on the caption, whose link still works', async () => {
+    await startOver(page, 5);
+    const [n3, n4] = [await findCenter(page, 'n3'), await findCenter(page, 'n4')];
+    const words = await boxOf(page, '.caption [aria-live]');
+    const x = (n3.x + n4.x) / 2;
+    await trace(hand, [
+      { x: x - 40, y: words.y + 8 },
+      { x, y: words.y + 2 },
+      { x: x + 30, y: n3.y - 60 },
+      { x: x + 160, y: n3.y - 60 },
+    ]);
+    await page.locator('.cut-drawn').waitFor();
+    await page.keyboard.press('Escape');
+    await hand.up();
+    await page.locator('.caption').getByRole('button', { name: 'Why?' }).click();
+    await page.getByRole('dialog', { name: 'Why?' }).waitFor();
+    await page.keyboard.press('Escape');
+  });
+
+  it('only the latest advice shows, covers no node, and ends with the next gesture', async () => {
+    await startOver(page, 5);
+    const [n2, n4, n5] = [await findCenter(page, 'n2'), await findCenter(page, 'n4'), await findCenter(page, 'n5')];
+    const spot = await findFreeSpot();
+    const notices = page.locator('.notice');
+    await page.getByRole('button', { name: 'Partition', exact: true }).click();
+    await page.locator('.stage[data-cutting]').waitFor();
+    for (const [path, advice] of [
+      [[n2, n4], 'Drop n2'],
+      [[n5, n2], 'Drop n5'],
+    ] as const) {
+      await trace(hand, path);
+      await hand.up();
+      await expect.poll(() => notices.allTextContents()).toEqual([expect.stringContaining(advice)]);
+    }
+    const notice = await boxOf(page, '.notice');
+    expect(notice.y + notice.height).toBeLessThan((await boxOf(page, '.stage [data-node=n1] .node-hull')).y - 9);
+    await trace(hand, [n2, spot]);
+    await page.locator('.gesture-label').waitFor();
+    expect(await notices.count()).toBe(0);
+    await hand.up();
+    await expect.poll(() => listCuts(page)).toHaveLength(8);
+  });
+
+  it('a carried node and its label lie above the headline and the tools', async () => {
+    await startOver(page, 5);
+    const tool = await page.getByRole('button', { name: 'Partition', exact: true }).boundingBox();
+    await draw([await findCenter(page, 'n2'), { x: 20, y: (tool?.y ?? 0) - 10 }], 'Isolate n2');
+    const style = await page.addStyleTag({
+      content:
+        '.stage-area *, .gesture :is(.gesture-label, .carried-node) * { pointer-events: all !important } .gesture { pointer-events: none !important }',
+    });
+    for (const part of ['.gesture-label rect', '.carried-node .node-hull']) {
+      const { x, y, width, height } = await boxOf(page, part);
+      const isOnTop = ([left = 0, top = 0]: number[]) =>
+        document.elementFromPoint(left, top)?.closest('.gesture') !== null;
+      expect(await page.evaluate(isOnTop, [x + width / 2, y + height * 0.8]), part).toBe(true);
+    }
+    await style.evaluate((element: HTMLElement) => element.remove());
+    await hand.up();
+    await expect.poll(() => listCuts(page)).toHaveLength(8);
+  });
+
+  it.runIf(!hasTouch)('a line cuts while text is selected, and selects none', async () => {
+    const readSelection = () => page.evaluate(() => String(getSelection()));
+    const stage = await boxOf(page, '.stage');
+    const selectAcross = async () => {
+      const [from, to] = [await boxOf(page, '.header-tagline'), await boxOf(page, '.side-logs')];
+      await trace(hand, [
+        { x: from.x + 2, y: from.y + from.height / 2 },
+        { x: from.x + 60, y: from.y + from.height / 2 },
+        { x: to.x + 90, y: to.y + to.height - 20 },
+      ]);
+      await hand.up();
+    };
+    for (const select of [() => page.keyboard.press('Control+a'), selectAcross]) {
+      await startOver(page, 5);
+      await select();
+      expect(await readSelection()).not.toBe('');
+      const [n1, n2] = [await findCenter(page, 'n1'), await findCenter(page, 'n2')];
+      const line = [n1.x - 150, n1.x, stage.x + stage.width + 200].map((x) => ({ x, y: (n1.y + n2.y) / 2 }));
+      expect(await perform(line, 'Cut off n1')).toHaveLength(8);
+      expect(await readSelection()).toBe('');
+    }
+  });
+
+  it.runIf(!hasTouch)('a line whose first move leaves the stage cuts', async () => {
+    await startOver(page, 5);
+    const [n1, n2, stage] = [await findCenter(page, 'n1'), await findCenter(page, 'n2'), await boxOf(page, '.stage')];
+    const line = [n1.x - 150, stage.x + stage.width + 200].map((x) => ({ x, y: (n1.y + n2.y) / 2 }));
+    expect(await perform(line, 'Cut off n1')).toHaveLength(8);
+  });
+
+  it.runIf(hasTouch)('a palm neither moves nor ends the drag of a pen', async () => {
+    await startOver(page, 5);
+    const session = await page.context().newCDPSession(page);
+    const pen = (type: 'mousePressed' | 'mouseMoved' | 'mouseReleased', at: Point) =>
+      session.send('Input.dispatchMouseEvent', {
+        type,
+        ...at,
+        pointerType: 'pen',
+        button: 'left',
+        buttons: type === 'mouseReleased' ? 0 : 1,
+        clickCount: 1,
+      });
+    const [n4, n5, spot] = [await findCenter(page, 'n4'), await findCenter(page, 'n5'), await findFreeSpot()];
+    await pen('mousePressed', n5);
+    await pen('mouseMoved', spot);
+    await page.locator('.gesture-label', { hasText: 'Isolate n5' }).waitFor();
+    await trace(hand, [n4, { x: n4.x - 30, y: n4.y }]);
+    await pen('mouseMoved', { ...spot, y: spot.y - 4 });
+    await hand.up();
+    await settle(page);
+    expect(await listCuts(page)).toEqual([]);
+    await pen('mouseReleased', { ...spot, y: spot.y - 4 });
+    await expect
+      .poll(async () => (await getRun(page)).actions.map(({ action }) => action))
+      .toEqual([{ type: 'isolate', node: 'n5' }]);
+  });
+
+  it.runIf(hasTouch)('a second finger cancels the drag of the first', async () => {
+    await startOver(page, 5);
+    const session = await page.context().newCDPSession(page);
+    const [n4, n5, spot] = [await findCenter(page, 'n4'), await findCenter(page, 'n5'), await findFreeSpot()];
+    await page.getByRole('button', { name: 'Partition', exact: true }).click();
+    await page.locator('.stage[data-cutting]').waitFor();
+    await session.send('Input.dispatchTouchEvent', { type: 'touchStart', touchPoints: [n5] });
+    await session.send('Input.dispatchTouchEvent', { type: 'touchMove', touchPoints: [spot] });
+    await page.locator('.gesture-label').waitFor();
+    await session.send('Input.dispatchTouchEvent', { type: 'touchStart', touchPoints: [spot, n4] });
+    await page.locator('.gesture-label').waitFor({ state: 'detached' });
+    await session.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] });
+    await page.keyboard.press('Escape');
+    expect(await listCuts(page)).toEqual([]);
+  });
+
   it('a shaky click selects its node, and cuts nothing', async () => {
     await startOver(page, 5);
     const { x, y } = await findCenter(page, 'n2');

@@ -1,8 +1,9 @@
-import { describe, expect, inject, it, onTestFinished } from 'vitest';
+import { describe, expect, inject, it, onTestFinished, vi } from 'vitest';
 import { Room } from '../../adapter/hosted/room.ts';
 import { ENTER, typeKeys } from '../../support/browsers/driver.ts';
 import { findFirefox, launchFirefox } from '../../support/browsers/firefox.ts';
 import { hasWebKit, launchWebKit } from '../../support/browsers/webkit.ts';
+import { WAIT_MS } from '../../support/eventually.ts';
 import { expectNoErrors, visit } from '../support/driven-visitor.ts';
 import { steps, type Visitor } from '../support/tour-steps.ts';
 
@@ -21,6 +22,14 @@ const catchDownload = `(() => {
   HTMLAnchorElement.prototype.click = function () {
     globalThis.saved = blobs.get(this.href).text();
   };
+})()`;
+
+/** The box of a node, unless it is gliding to another place. */
+const measureRestingNode = (node: string) => `(async () => {
+  const measure = () => JSON.stringify(document.querySelector('.stage [data-node=${node}] .node-hull').getBoundingClientRect());
+  const before = measure();
+  for (let frame = 0; frame < 5; frame += 1) await new Promise(requestAnimationFrame);
+  return before === measure() ? JSON.parse(before) : undefined;
 })()`;
 
 const poll = (visitor: Visitor, expression: string) =>
@@ -45,6 +54,64 @@ describe.for([
     await poll(visitor, 'globalThis.saved').toMatch(/^<!doctype html>/);
     const report = await visitor.evaluate('saved');
     for (const words of ['invariants held', 'x=5', 'x=7']) expect(report).toContain(words);
+    await expectNoErrors(visitor);
+  });
+
+  it.skipIf(!isInstalled)('a curve, a carried node and a loop cut, and select no text', async () => {
+    const { driver, visitor } = await open(inject('siteUrl'));
+    await poll(visitor, 'globalThis.whitewater?.status().then(({ leader }) => leader !== undefined)').toBe(true);
+    const mouse = (actions: readonly object[]) =>
+      driver.perform({ type: 'pointer', id: 'mouse', parameters: { pointerType: 'mouse' }, actions });
+    /** The path is relative to the node, in its widths. */
+    const draw = async (node: string, path: readonly (readonly [number, number])[], label: string) => {
+      const { x, y, width } = await vi.waitFor(
+        async () => {
+          const box = await visitor.evaluate(measureRestingNode(node));
+          expect(box).not.toBeNull();
+          return box as DOMRect;
+        },
+        { timeout: WAIT_MS },
+      );
+      const [first = {}, ...rest] = path.map(([dx, dy]) => ({
+        type: 'pointerMove',
+        x: Math.round(x + (dx + 0.5) * width),
+        y: Math.round(y + (dy + 0.5) * width),
+      }));
+      await mouse([first, { type: 'pointerDown', button: 0 }, ...rest]);
+      await poll(visitor, `document.querySelector('.gesture-label')?.textContent`).toBe(label);
+      await mouse([{ type: 'pointerUp', button: 0 }]);
+    };
+    const sides = `document.querySelectorAll('.stage .island').length`;
+    await draw(
+      'n1',
+      [
+        [-1.4, -0.2],
+        [-0.7, 0.5],
+        [0, 1],
+        [0.7, 0.5],
+        [1.4, -0.2],
+      ],
+      'Cut off n1',
+    );
+    await poll(visitor, sides).toBe(2);
+    await draw(
+      'n2',
+      [
+        [0, 0],
+        [2, 0],
+        [6, 0],
+        [9, 1],
+      ],
+      'Isolate n2',
+    );
+    await poll(visitor, sides).toBe(3);
+    expect(await visitor.evaluate('String(getSelection())')).toBe('');
+    await draw(
+      'n3',
+      Array.from({ length: 12 }, (_, step) => [0.8 * Math.cos(step / 2), 0.8 * Math.sin(step / 2)]),
+      'Cut off n3',
+    );
+    await poll(visitor, sides).toBe(4);
     await expectNoErrors(visitor);
   });
 

@@ -5,6 +5,7 @@ import { angleOf, distance, type Lane, laneOf, partOf, type Point, pointOn } fro
 import { nameMessage } from '../../views/stage/pointed-messages.ts';
 import { bareRoomOf } from '../../views/stage/room.ts';
 import { StageDrawing } from '../../views/stage/stage-drawing.tsx';
+import { useNetwork } from '../../views/stage/use-network.ts';
 import { useStageLayout } from '../../views/stage/use-stage-layout.ts';
 import { useBoxSize } from '../../widgets/use-box-size.ts';
 import { measureWidth } from '../../widgets/text-width.ts';
@@ -17,7 +18,10 @@ import '../../views/stage/marks.css';
 export function PictureStage({ blame }: { readonly blame: Blame | undefined }) {
   const area = useRef<HTMLElement>(null);
   const { width, height } = useBoxSize(area);
-  const layout = useStageLayout(useMemo(() => (width === 0 ? undefined : bareRoomOf(width, height)), [width, height]));
+  const layout = useStageLayout(
+    useNetwork(),
+    useMemo(() => (width === 0 ? undefined : bareRoomOf(width, height)), [width, height]),
+  );
   const message = useBlamedMessage(blame);
   const lane = layout && message && laneOf(layout, message.from, message.to);
   return (

@@ -36,7 +36,7 @@ function ClusterMap({ regions, room, width, height, zoom, mode }: MapViewProps &
   const land = useLand(mapLayout.projection);
   const drop = ({ actor, at }: Carry): void => {
     const region = findDropRegion(placeDropSpots(mapLayout), at);
-    if (region === undefined) actions.notify('info', 'Nothing moved. Drop it on the name of a region.');
+    if (region === undefined) actions.advise('Nothing moved. Drop it on the name of a region.');
     else if (region !== regionOf(regions, actor)) actions.act({ type: 'move', actor, region });
   };
   return (

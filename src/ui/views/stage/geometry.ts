@@ -272,21 +272,6 @@ function nearest<Item>(items: Iterable<Item>, far: (item: Item) => number, withi
   return best;
 }
 
-/** The shortest drag that counts as a line, in pixels. */
-export const MIN_SPLIT_LINE = 40;
-
-/** Returns the nodes on each side of a line; undefined if it is too short or leaves all nodes on one side. */
-export function splitAlong(
-  layout: StageLayout,
-  from: Point,
-  to: Point,
-): readonly [readonly NodeId[], readonly NodeId[]] | undefined {
-  if (distance(from, to) < MIN_SPLIT_LINE) return undefined;
-  const left = layout.nodes.filter((node) => sideOf(node, from, to) < 0).map(({ id }) => id);
-  const right = layout.nodes.map(({ id }) => id).filter((id) => !left.includes(id));
-  return left.length === 0 || right.length === 0 ? undefined : [left, right];
-}
-
 /** Returns a number below 0 for a point left of the line, and above 0 for one right of it. */
 function sideOf(point: Point, from: Point, to: Point): number {
   return (to.x - from.x) * (point.y - from.y) - (to.y - from.y) * (point.x - from.x);

@@ -53,7 +53,7 @@ export function clientsOf({ requests }: Pick<View, 'requests'>): readonly string
 
 /** Lays out the cluster of a moment. */
 export function stageLayoutOf(view: View, room: Room): StageLayout {
-  return layOut(view.world.nodes, sidesOf(view.world), clientsOf(view), room);
+  return layOut(view.world.nodes, orderSides(view.world.nodes, sidesOf(view.world)), clientsOf(view), room);
 }
 
 const sizesOf = (labels: StageLayout['labels'], radii: readonly number[]): readonly NodeSize[] =>
@@ -90,8 +90,8 @@ function measureVotes(voters: number): number {
 }
 
 /**
- * Places the nodes on a ring, n1 at the top and then clockwise. In a partition each side is a ring on an island of its own. The
- * nodes are as large as the room allows.
+ * Places the nodes on a ring, n1 at the top and then clockwise. In a partition each side is a ring on an island of its own, in
+ * the order of `sides`. The nodes are as large as the room allows.
  */
 export function layOut(
   nodes: readonly NodeId[],
@@ -219,17 +219,16 @@ export function titleBox({ x, y, width, height }: Island): Box | undefined {
     : { x: x + (width - titleWidth) / 2, y, width: titleWidth, height: ISLAND_TITLE_HEIGHT };
 }
 
-/** Places the sides in rows, with as few rows as fit. They keep their order from left to right, so that nodes travel little. */
+/** Places the sides in rows, with as few rows as fit. */
 function arrangeIslands(
   nodes: readonly NodeId[],
   sides: readonly (readonly NodeId[])[],
   box: Box,
   size: NodeSize,
 ): Arrangement | undefined {
-  const ordered = orderSides(nodes, sides);
-  for (let perRow = ordered.length; perRow > 0; perRow -= 1) {
-    const rows = Array.from({ length: Math.ceil(ordered.length / perRow) }, (_, row) =>
-      ordered.slice(row * perRow, (row + 1) * perRow),
+  for (let perRow = sides.length; perRow > 0; perRow -= 1) {
+    const rows = Array.from({ length: Math.ceil(sides.length / perRow) }, (_, row) =>
+      sides.slice(row * perRow, (row + 1) * perRow),
     );
     const { islands, borders } = divide(rows, box, size.labels === 'none' ? ISLAND_GAP / 2 : ISLAND_GAP);
     const rings = islands.map((island) => {

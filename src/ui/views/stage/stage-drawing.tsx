@@ -2,6 +2,7 @@ import { type ReactNode, type RefObject, useCallback, useEffect, useMemo, useRef
 import type { NodeId } from '../../../core/raft/types.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { lazyPart } from '../../state/lazy-part.tsx';
+import type { Sides } from '../side-order.ts';
 import { type StageLayout, targetAt } from './geometry.ts';
 import { ChangedLinks, GesturePreview } from './gestures/gesture-preview.tsx';
 import type { Plan } from './gestures/plan-drag.ts';
@@ -45,10 +46,12 @@ export interface StageDrawingProps {
   /** The pixels of the page for one pixel of the layout. */
   readonly zoom: number;
   readonly mode: StageMode;
+  /** Gets the sides that a gesture is about to make, from left to right. */
+  readonly onArrange?: (sides: Sides) => void;
 }
 
 /** The drawing, and all that a pointer and the keys do in it. */
-export function StageDrawing({ layout, zoom, mode, map }: StageDrawingProps) {
+export function StageDrawing({ layout, zoom, mode, map, onArrange }: StageDrawingProps) {
   const isGuided = mode === 'guided';
   const { point, hide } = useEmphasis();
   const isPicking = usePlayground(({ pickNode }) => pickNode !== undefined);
@@ -91,7 +94,7 @@ export function StageDrawing({ layout, zoom, mode, map }: StageDrawingProps) {
     // The highlight marks the target of the menu.
     actions.select(undefined);
   };
-  const { over, drag, handlers } = useStagePointer({
+  const { over, drag, handlers, endHover } = useStagePointer({
     area,
     surface: { layout, kind: mode !== 'free' ? 'fixed' : map ? 'map' : 'ring', isCutting: cutting !== undefined },
     zoom,
@@ -104,8 +107,8 @@ export function StageDrawing({ layout, zoom, mode, map }: StageDrawingProps) {
       node === selected && !isPicking && cutting === undefined ? closeToolbar(false) : chooseNode(node),
   });
   const carried = drag?.type === 'carry' ? drag : undefined;
-  const previewed = drag?.type === 'needs-tool' || (map && carried) ? undefined : drag;
-  const { plan, release } = useDragPlan(previewed, layout);
+  const previewed = drag !== undefined && 'points' in drag ? drag : map ? undefined : carried;
+  const { plan, release } = useDragPlan(previewed, layout, onArrange);
   const moved = previewed?.type === 'carry' ? moveNode(layout, previewed.actor, previewed.at) : layout;
   const picked = usePicked(previewed?.type === 'carry' ? previewed.actor : undefined, plan);
   const enlarged = useMemo(() => enlarge(layout, zoom), [layout, zoom]);
@@ -147,12 +150,11 @@ export function StageDrawing({ layout, zoom, mode, map }: StageDrawingProps) {
           picked={picked ?? cutting}
         />
         {map?.renderSigns(carried, setMenu)}
-        {previewed && plan && <GesturePreview drag={previewed} plan={plan} layout={layout} moved={moved} />}
         {mode !== 'embedded' && (
           <StageTooltip
             load="later"
             layout={layout}
-            onClose={handlers.onPointerLeave}
+            onClose={endHover}
             isGuided={isGuided}
             pointed={
               menu === undefined && drag === undefined && !hasToolbar && cutting === undefined ? over : undefined
@@ -160,6 +162,8 @@ export function StageDrawing({ layout, zoom, mode, map }: StageDrawingProps) {
           />
         )}
       </div>
+      {/* Beside the stage, so that it lies above the headline and the tools. */}
+      {previewed && plan && <GesturePreview drag={previewed} plan={plan} layout={layout} moved={moved} />}
       {/* Beside the stage, because the stage would otherwise handle their keys and clicks. */}
       {hasWaiting && <WaitingLayer isNeeded layout={layout} zoom={zoom} mode={mode} onMenu={setMenu} />}
       {hasToolbar && (
@@ -184,7 +188,7 @@ export function StageDrawing({ layout, zoom, mode, map }: StageDrawingProps) {
           if (menu?.opener?.isConnected === true) menu.opener.focus();
           else focusNode(area.current, target.type === 'node' ? target.node : tabStop);
           // The person did not point at that node, so it gets no tooltip.
-          handlers.onPointerLeave();
+          endHover();
         }}
         // The menu of the node has closed by the next frame.
         onMessages={(node) => requestAnimationFrame(() => openMessages(node))}

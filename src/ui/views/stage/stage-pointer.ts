@@ -13,7 +13,15 @@ import type { NodeId } from '../../../core/raft/types.ts';
 import { useActions } from '../../state/hooks.ts';
 import { isFocusByPointer } from '../../widgets/focus-origin.ts';
 import { type Point, REACH, type Target } from './geometry.ts';
-import { type Drag, type PointerInput, type Press, readPointer, type Surface } from './gestures/read-pointer.ts';
+import { useBrowserGuards } from './gestures/use-browser-guards.ts';
+import {
+  type Drag,
+  type Pointer,
+  type PointerInput,
+  type Press,
+  readPointer,
+  type Surface,
+} from './gestures/read-pointer.ts';
 import type { MenuRequest } from './stage-menu.tsx';
 
 /** On a stage, a person can do everything, answer a story's question, use the toolbars of a frame's nodes, or nothing. */
@@ -81,24 +89,35 @@ export function useStagePointer({
   };
   const cancel = (): void => take({ type: 'cancel' });
   useEscape(drag !== undefined, cancel);
-  useHeldPage(area, press, isMap);
+  useBrowserGuards(area, press, surface.kind);
 
   const select = (target: Target): void =>
     actions.select(target?.type === 'client' || target?.type === 'region' ? undefined : target);
   const leave = (): void => setOver(undefined);
+  const isPressing = ({ pointerId }: PointerEvent): boolean => press.current?.pointer.id === pointerId;
+  const move = (event: PointerEvent<HTMLDivElement>): void => {
+    const pointer = pointerOf(event);
+    // A busy page gets one event for many moves, and a curve would lose its shape without them.
+    const moves = event.nativeEvent.getCoalescedEvents?.() ?? [];
+    const { left, top } = event.currentTarget.getBoundingClientRect();
+    for (const { clientX, clientY } of moves.length > 0 ? moves : [event]) {
+      take({ type: 'move', pointer, at: { x: (clientX - left) / zoom, y: (clientY - top) / zoom } });
+    }
+  };
   const handlers = {
     onPointerDown(event: PointerEvent<HTMLDivElement>): void {
-      if (!event.isPrimary) return cancel();
       if (event.button !== 0) return;
-      const [at, isFinger] = [pointOf(event, zoom), event.pointerType === 'touch'];
+      const [at, pointer] = [pointOf(event, zoom), pointerOf(event)];
+      take({ type: 'down', pointer, at });
+      if (!pointer.isPrimary || (press.current !== undefined && !isPressing(event))) return;
       pressReach.current = reachOf(event);
       const target = findTarget(at, pressReach.current);
       pressed.current = target;
       isHandled.current = false;
-      take({ type: 'down', at, isFinger });
+      if (isFree) actions.advise(undefined);
       clearTimeout(longPress.current);
       // With Partition, a finger may rest before it carries or draws.
-      if (!isFree || !isFinger || surface.isCutting) return;
+      if (!isFree || pointer.type !== 'finger' || surface.isCutting) return;
       const place = { x: event.clientX, y: event.clientY };
       longPress.current = setTimeout(() => {
         isHandled.current = true;
@@ -108,11 +127,11 @@ export function useStagePointer({
       }, LONG_PRESS_MS);
     },
     onPointerMove(event: PointerEvent<HTMLDivElement>): void {
-      const at = pointOf(event, zoom);
-      // The release of a press that was no drag can have happened outside of the stage.
-      if (press.current !== undefined && event.buttons === 0) cancel();
+      // The release can have happened where the page did not see it.
+      if (isPressing(event) && event.buttons === 0) cancel();
       if (press.current === undefined) {
         if (event.pointerType === 'touch') return;
+        const at = pointOf(event, zoom);
         const target = findTarget(at, reachOf(event));
         setOver((now) => {
           if (target === undefined) return undefined;
@@ -121,12 +140,20 @@ export function useStagePointer({
         return;
       }
       const wasDragged = press.current.drag !== undefined;
-      take({ type: 'move', at });
-      if (wasDragged || !isHandled.current) return;
+      move(event);
+      if (wasDragged || !isPressing(event) || !isHandled.current) return;
       leave();
       event.currentTarget.setPointerCapture(event.pointerId);
     },
-    onPointerUp: (event: PointerEvent<HTMLDivElement>): void => take({ type: 'up', at: pointOf(event, zoom) }),
+    /** A press is captured only when it moves, so that a click reaches its element. Its first move can already leave the stage. */
+    onPointerLeave(event: PointerEvent<HTMLDivElement>): void {
+      leave();
+      if (!isPressing(event) || event.buttons === 0) return;
+      move(event);
+      event.currentTarget.setPointerCapture(event.pointerId);
+    },
+    onPointerUp: (event: PointerEvent<HTMLDivElement>): void =>
+      take({ type: 'up', pointer: pointerOf(event), at: pointOf(event, zoom) }),
     /** The mouse events that a browser adds after a touch would take the focus from the menu that a long press opened. */
     onTouchEnd(event: TouchEvent<HTMLDivElement>): void {
       if (isHandled.current && event.cancelable) event.preventDefault();
@@ -135,10 +162,11 @@ export function useStagePointer({
     onMouseDown(event: MouseEvent<HTMLDivElement>): void {
       if (mode === 'guided') event.preventDefault();
     },
-    onPointerCancel: (): void => take({ type: canScrollPage() ? 'cancel' : 'lost' }),
+    onPointerCancel: (event: PointerEvent<HTMLDivElement>): void =>
+      take({ type: 'lost', pointer: pointerOf(event), canScroll: event.pointerType !== 'mouse' && canScrollPage() }),
     /** Selects the target. A link or a message gets the same menu as with a right click. */
     onClick(event: MouseEvent<HTMLDivElement>): void {
-      if (isHandled.current || event.detail === 0) return;
+      if (isHandled.current || press.current !== undefined || event.detail === 0) return;
       // Without drags, the pointer can have gone far since the press.
       const target = isFree ? pressed.current : findTarget(pointOf(event, zoom), pressReach.current);
       if (target?.type === 'node') {
@@ -156,8 +184,10 @@ export function useStagePointer({
     onContextMenu(event: MouseEvent<HTMLDivElement>): void {
       if (!isFree) return;
       event.preventDefault();
-      // Some browsers report a resting finger in this way.
-      if (surface.isCutting && press.current !== undefined) return;
+      // Some browsers report a resting finger in this way. It can be about to draw, or be the palm beside a pen.
+      const isByTouch = 'pointerType' in event.nativeEvent && event.nativeEvent.pointerType === 'touch';
+      const holder = press.current?.pointer.type;
+      if (holder !== undefined && (surface.isCutting || (isByTouch && holder !== 'finger'))) return;
       cancel();
       leave();
       const node = event.target instanceof Element && event.target.closest('[data-node]')?.getAttribute('data-node');
@@ -166,7 +196,6 @@ export function useStagePointer({
       select(target);
       onMenu({ target, at: { x: event.clientX, y: event.clientY } });
     },
-    onPointerLeave: leave,
     onBlur: leave,
     onFocus(event: FocusEvent<HTMLDivElement>): void {
       const node = event.target.getAttribute('data-node');
@@ -177,7 +206,7 @@ export function useStagePointer({
       setOver({ target: { type: 'node', node }, at, isByKey: true });
     },
   };
-  return { over, drag, handlers };
+  return { over, drag, handlers, endHover: leave };
 }
 
 /** Escape ends a drag, and nothing else with it. */
@@ -195,20 +224,6 @@ function useEscape(isDragging: boolean, onEscape: () => void): void {
   }, [isDragging]);
 }
 
-/** A finger that carries a node on the map must not scroll the page. */
-function useHeldPage(area: RefObject<HTMLElement | null>, press: RefObject<Press | undefined>, isMap: boolean): void {
-  useEffect(() => {
-    const element = area.current;
-    if (!isMap || element === null) return undefined;
-    // React's own listeners for touches are passive.
-    const holdPage = (event: Event): void => {
-      if (press.current?.held !== undefined && event.cancelable) event.preventDefault();
-    };
-    element.addEventListener('touchmove', holdPage, { passive: false });
-    return () => element.removeEventListener('touchmove', holdPage);
-  }, [area, press, isMap]);
-}
-
 /** A frame cannot tell whether the page around it scrolls. */
 function canScrollPage(): boolean {
   const { scrollHeight, clientHeight } = document.documentElement;
@@ -218,6 +233,14 @@ function canScrollPage(): boolean {
 function pointOf(event: MouseEvent, zoom: number): Point {
   const { left, top } = event.currentTarget.getBoundingClientRect();
   return { x: (event.clientX - left) / zoom, y: (event.clientY - top) / zoom };
+}
+
+function pointerOf({ pointerId, pointerType, isPrimary }: PointerEvent): Pointer {
+  return {
+    id: pointerId,
+    type: pointerType === 'touch' ? 'finger' : pointerType === 'pen' ? 'pen' : 'mouse',
+    isPrimary,
+  };
 }
 
 function reachOf(event: PointerEvent): number {

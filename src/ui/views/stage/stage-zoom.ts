@@ -1,4 +1,5 @@
 import type { NodeId } from '../../../core/raft/types.ts';
+import type { Sides } from '../side-order.ts';
 import type { StageLayout } from './geometry.ts';
 import { layOut } from './layout.ts';
 import { roomOf, type StageParts } from './room.ts';
@@ -24,8 +25,6 @@ export interface StageSize {
   /** While presenting: the part of the height that the stage does not have otherwise. */
   readonly gainPx?: number;
 }
-
-type Sides = readonly (readonly NodeId[])[];
 
 /** The factors for the drawing, and for the headline and the caption. */
 export interface StageScale {

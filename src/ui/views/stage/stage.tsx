@@ -8,7 +8,8 @@ import { FirstPicture } from './first-picture.tsx';
 import { type DiskCondition, listDiskConditions } from './disk-conditions.ts';
 import { findGuidedZoom, guidedRoomOf, isShort, roomOf, type StageShape, stageShapeOf } from './room.ts';
 import { findScale } from './stage-zoom.ts';
-import { useNetwork, useStageLayout } from './use-stage-layout.ts';
+import { useArrangedNetwork, useNetwork } from './use-network.ts';
+import { useStageLayout } from './use-stage-layout.ts';
 import { useBoxSize } from '../../widgets/use-box-size.ts';
 import { enlarge } from './layout.ts';
 import { type LinkCondition, listLinkConditions } from './link-conditions.ts';
@@ -71,7 +72,12 @@ export function Stage({
     () => ({ hasTools, hasChips, hasDevices, hasSwitch, isByHand }),
     [hasTools, hasChips, hasDevices, hasSwitch, isByHand],
   );
-  const { nodes, sides } = useNetwork();
+  const mode = isGuided ? 'guided' : hasTools ? 'free' : 'embedded';
+  const plain = useNetwork();
+  const [arranged, arrange] = useArrangedNetwork(plain);
+  // A step of a story looks the same, from whichever step the reader comes.
+  const network = mode === 'free' ? arranged : plain;
+  const { nodes, sides } = network;
   const { zoom, typeScale } = useMemo(() => {
     const wanted = isGuided
       ? findGuidedZoom(size.width, size.height, presentingScale)
@@ -88,8 +94,7 @@ export function Stage({
     }
     return roomOf(size.width, size.height, { ...parts, typeScale }, zoom);
   }, [size, zoom, typeScale, isGuided, hasHeadline, parts]);
-  const layout = useStageLayout(isMap ? undefined : room, zoom);
-  const mode = isGuided ? 'guided' : hasTools ? 'free' : 'embedded';
+  const layout = useStageLayout(network, isMap ? undefined : room, zoom);
   const cutting = usePlayground((playground) => playground.cutting);
   return (
     <section
@@ -114,6 +119,7 @@ export function Stage({
           layout={layout}
           zoom={zoom}
           mode={mode}
+          onArrange={arrange}
         />
       )}
       {isMap && room !== undefined && (

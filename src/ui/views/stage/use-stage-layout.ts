@@ -1,9 +1,9 @@
 import { useEffect, useMemo, useState } from 'react';
-import { sidesOf } from '../../../core/timeline/run/links.ts';
-import { usePlayground, useScheduler, useThrottledSelector } from '../../state/hooks.ts';
+import { useScheduler, useThrottledSelector } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 import type { StageLayout } from './geometry.ts';
 import { blend, clientsOf, enlarge, layOut, type Room } from './layout.ts';
+import type { Network } from './use-network.ts';
 import { useMedia } from '../../widgets/use-media.ts';
 
 /** The time in which nodes move to their new places, in real milliseconds. */
@@ -24,21 +24,8 @@ export function useClients(): readonly string[] {
   return useMemo(() => JSON.parse(clients) as string[], [clients]);
 }
 
-interface Network {
-  readonly nodes: readonly string[];
-  readonly sides: readonly (readonly string[])[];
-}
-
-/** The nodes and the sides of a partition, as the same arrays while other parts of the world change. */
-export function useNetwork(): Network {
-  const world = usePlayground(({ view }) => view.world);
-  const network = useMemo(() => JSON.stringify({ nodes: world.nodes, sides: sidesOf(world) }), [world]);
-  return useMemo(() => JSON.parse(network) as Network, [network]);
-}
-
 /** Lays the cluster out in a room; undefined until there is one. The nodes glide when the network splits or heals. */
-export function useStageLayout(room: Room | undefined, zoom = 1): StageLayout | undefined {
-  const { nodes, sides } = useNetwork();
+export function useStageLayout({ nodes, sides }: Network, room: Room | undefined, zoom = 1): StageLayout | undefined {
   const clients = useClients();
   const target = useMemo(
     () => room && { room, zoom, sides, layout: layOut(nodes, sides, clients, room) },

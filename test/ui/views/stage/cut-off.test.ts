@@ -1,13 +1,14 @@
 import { expect, test } from 'vitest';
-import { sidesOf } from '../../../../src/core/timeline/run/links.ts';
 import { defaultRunConfig } from '../../../../src/core/timeline/run/run.ts';
-import { changeWorld, initialWorld } from '../../../../src/core/timeline/run/world.ts';
+import { changeWorld } from '../../../../src/core/timeline/run/world.ts';
+import { initialView } from '../../../../src/core/timeline/view/fold.ts';
 import { cutOff } from '../../../../src/ui/views/stage/cut-off.ts';
-import { emptyRoom, layOut } from '../../../../src/ui/views/stage/layout.ts';
+import { emptyRoom, stageLayoutOf } from '../../../../src/ui/views/stage/layout.ts';
 
-const world = initialWorld(defaultRunConfig);
+const view = initialView(defaultRunConfig);
+const { world } = view;
 
-test('the groups of a drawn cut have the order of its islands, whichever side was picked', () => {
+test('the groups of a cut have the order of its islands in a picture, whichever side was picked', () => {
   for (let picks = 1; picks < 31; picks += 1) {
     const split = cutOff(
       world,
@@ -15,7 +16,7 @@ test('the groups of a drawn cut have the order of its islands, whichever side wa
     );
     if (split?.type !== 'split') throw new Error('The cut separates no nodes.');
     const room = emptyRoom({ x: 0, y: 0, width: 900, height: 400 });
-    const { islands } = layOut(world.nodes, sidesOf(changeWorld(world, split, 0)), [], room);
+    const { islands } = stageLayoutOf({ ...view, world: changeWorld(world, split, 0) }, room);
     expect(split.groups).toEqual(islands.map(({ nodes }) => nodes));
   }
 });

@@ -1,4 +1,3 @@
-import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { nodeIds } from '../../../../src/core/timeline/run/world.ts';
 import {
@@ -7,9 +6,7 @@ import {
   distanceToSegment,
   laneOf,
   linksOf,
-  MIN_SPLIT_LINE,
   type StageLayout,
-  splitAlong,
   targetAt,
 } from '../../../../src/ui/views/stage/geometry.ts';
 import { emptyRoom, layOut } from '../../../../src/ui/views/stage/layout.ts';
@@ -17,7 +14,6 @@ import { emptyRoom, layOut } from '../../../../src/ui/views/stage/layout.ts';
 const wide = { x: 264, y: 0, width: 788, height: 475 };
 const ring = (count: number, sides = [nodeIds(count)]): StageLayout =>
   layOut(nodeIds(count), sides, ['c1'], emptyRoom(wide));
-const center = { x: wide.x + wide.width / 2, y: wide.height / 2 };
 
 function placeOf(layout: StageLayout, id: string) {
   const place = layout.nodes.find((node) => node.id === id);
@@ -56,43 +52,6 @@ describe('Links', () => {
     expect(cutShare(layout, 'n1', 'n4')).not.toBe(0.5);
     expect(cutShare(layout, 'n1', 'n4') + cutShare(layout, 'n4', 'n1')).toBe(1);
     expect(cutShare(layout, 'n1', 'n2')).toBe(0.5);
-  });
-});
-
-describe('A line across the ring', () => {
-  it('separates n2 and n3 from the others if it passes between n1 and n2 and between n3 and n4', () => {
-    const layout = ring(5);
-    const [n1, n2, n3, n4] = ['n1', 'n2', 'n3', 'n4'].map((id) => placeOf(layout, id));
-    if (!n1 || !n2 || !n3 || !n4) throw new Error('nodes are missing');
-    const from = { x: (n1.x + n2.x) / 2, y: (n1.y + n2.y) / 2 };
-    const to = { x: (n3.x + n4.x) / 2, y: (n3.y + n4.y) / 2 };
-    const sides = splitAlong(layout, from, to);
-    expect(sides?.map((side) => side.join(' ')).sort()).toEqual(['n1 n4 n5', 'n2 n3']);
-  });
-
-  it('has every node on exactly one side, in any direction', () => {
-    const coordinate = fc.double({ min: 0, max: 900, noNaN: true });
-    fc.assert(
-      fc.property(
-        fc.integer({ min: 2, max: 25 }),
-        fc.record({ x: coordinate, y: coordinate }),
-        fc.record({ x: coordinate, y: coordinate }),
-        (count, from, to) => {
-          const sides = splitAlong(ring(count), from, to);
-          if (sides === undefined) return;
-          expect([...sides[0], ...sides[1]].sort()).toEqual([...nodeIds(count)].sort());
-          expect(sides[0].length * sides[1].length).toBeGreaterThan(0);
-        },
-      ),
-      { seed: 7 },
-    );
-  });
-
-  it('splits nothing if all nodes are on one side, or if it is too short', () => {
-    const layout = ring(5);
-    expect(splitAlong(layout, { x: 300, y: 0 }, { x: 300, y: 470 })).toBeUndefined();
-    expect(splitAlong(layout, center, { x: center.x + MIN_SPLIT_LINE - 1, y: center.y })).toBeUndefined();
-    expect(splitAlong(layout, center, { x: center.x + MIN_SPLIT_LINE, y: center.y })).toBeDefined();
   });
 });
 

@@ -7,10 +7,21 @@ import { presentConfiguration } from '../../../../core/timeline/view/membership.
 import { tally } from '../../../../core/timeline/view/quorum.ts';
 import type { View } from '../../../../core/timeline/view/view.ts';
 import { usePlayground } from '../../../state/hooks.ts';
-import { angleOf, type Box, type Island, lineOf, pathOf, type Point, type StageLayout } from '../geometry.ts';
+import {
+  angleOf,
+  type Box,
+  type Island,
+  lineOf,
+  pathOf,
+  type Point,
+  squareAround,
+  type StageLayout,
+} from '../geometry.ts';
+import { titleBox } from '../layout.ts';
 import { NodeMark } from '../node-mark.tsx';
 import { measureWidth } from '../../../widgets/text-width.ts';
 import { worldAfter } from './join-side.ts';
+import { LABEL_HEIGHT, placeLabel } from './label-place.ts';
 import type { Change, Plan } from './plan-drag.ts';
 import type { Carry, Stroke } from './read-pointer.ts';
 import './gestures.css';
@@ -27,11 +38,11 @@ interface GesturePreviewProps {
 export function GesturePreview({ drag, plan, layout, moved }: GesturePreviewProps) {
   const change = plan.type === 'nothing' ? undefined : plan;
   return (
-    <svg className="stage-drawing gesture" aria-hidden="true">
+    <svg className="stage-drawing gesture gesture-preview" aria-hidden="true">
       {drag.type === 'carry' ? (
-        <CarriedNode node={drag.actor} change={change} layout={layout} at={moved.places.get(drag.actor) ?? drag.at} />
+        <CarriedNode node={drag.actor} change={change} layout={layout} moved={moved} />
       ) : (
-        <DrawnStroke stroke={drag} change={change} box={layout.box} />
+        <DrawnStroke stroke={drag} change={change} layout={layout} />
       )}
     </svg>
   );
@@ -63,27 +74,28 @@ export function ChangedLinks({ change, layout }: { readonly change: Change; read
 /** Longer than any stage, in pixels. */
 const FAR = 4_000;
 const SCISSORS_SIZE = 18;
+/** A finger hides this much around the pointer, in pixels. */
+const FINGER_REACH = 24;
 
 interface DrawnStrokeProps {
   readonly stroke: Stroke;
   readonly change: Change | undefined;
-  readonly box: Box;
+  readonly layout: StageLayout;
 }
 
-/** A line that passes between nodes reaches across the whole stage. A loop is filled once it holds some. */
-function DrawnStroke({ stroke: { points }, change, box }: DrawnStrokeProps) {
+/** A line that passes between nodes goes on from both ends to the edge of the stage. A loop is filled once it holds some. */
+function DrawnStroke({ stroke: { points }, change, layout }: DrawnStrokeProps) {
   const [from, to] = [points[0], points.at(-1)];
   if (from === undefined || to === undefined) return null;
+  const angle = angleOf(from, to);
   const nodes = change !== undefined && 'nodes' in change ? change.nodes : [];
   return (
     <>
       {change?.type === 'line' && (
-        <line
-          className="cut-line"
-          x1={-FAR}
-          x2={FAR}
-          transform={`translate(${from.x} ${from.y}) rotate(${angleOf(from, to)})`}
-        />
+        <>
+          <line className="cut-line" x2={-FAR} transform={`translate(${from.x} ${from.y}) rotate(${angle})`} />
+          <line className="cut-line" x2={FAR} transform={`translate(${to.x} ${to.y}) rotate(${angle})`} />
+        </>
       )}
       <polyline
         className="cut-drawn"
@@ -92,7 +104,12 @@ function DrawnStroke({ stroke: { points }, change, box }: DrawnStrokeProps) {
       />
       <Scissors className="cut-tip" x={to.x - SCISSORS_SIZE / 2} y={to.y - SCISSORS_SIZE / 2} size={SCISSORS_SIZE} />
       {nodes.length > 0 && (
-        <Label look="cut" at={{ x: to.x, y: to.y - 44 }} box={box}>
+        <Label
+          look="cut"
+          at={{ x: to.x, y: to.y - 44 }}
+          layout={layout}
+          avoided={[squareAround(to, FINGER_REACH), ...listTitles(layout)]}
+        >
           {`Cut off ${nodes.length > 3 ? `${nodes.length} nodes` : listed(nodes)}`}
         </Label>
       )}
@@ -104,29 +121,34 @@ interface CarriedNodeProps {
   readonly node: NodeId;
   readonly change: Change | undefined;
   readonly layout: StageLayout;
-  readonly at: Point;
+  readonly moved: StageLayout;
 }
 
 /** The node at the pointer, its empty place, and the side that it would get. */
-function CarriedNode({ node, change, layout, at }: CarriedNodeProps) {
+function CarriedNode({ node, change, layout, moved }: CarriedNodeProps) {
   const place = layout.nodes.find(({ id }) => id === node);
-  if (place === undefined) return null;
+  const at = moved.places.get(node);
+  if (place === undefined || at === undefined) return null;
   const half = layout.nodeRadius + (layout.nodeRadius < 30 ? 13 : 17);
-  // A finger hides what is below it, so the label is above the node wherever that has room.
-  const labelY = at.y - half - LABEL_HEIGHT < layout.box.y ? at.y + half + 16 : at.y - half - 16;
   return (
     <>
       <circle className="empty-place" cx={place.x} cy={place.y} r={layout.nodeRadius} />
       {change?.type === 'isolate' && (
         <rect className="own-side" x={at.x - half} y={at.y - half} width={2 * half} height={2 * half} rx={half / 3} />
       )}
-      {change?.type === 'join' && <JoinedSide change={change} layout={layout} />}
+      {change?.type === 'join' && <JoinedSide change={change} layout={moved} />}
       {/* Only the transform changes, so React does not draw the node again. */}
       <g className="carried-node" transform={`translate(${at.x - place.x} ${at.y - place.y})`}>
         <NodeMark layout={layout} place={place} isTabStop={false} isPicked={false} />
       </g>
       {change?.type === 'isolate' && (
-        <Label look="cut" at={{ x: at.x, y: labelY }} box={layout.box}>{`Isolate ${node}`}</Label>
+        // Above the node, because a finger hides what is below it.
+        <Label
+          look="cut"
+          at={{ x: at.x, y: at.y - half - 18 }}
+          layout={moved}
+          avoided={listTitles(layout)}
+        >{`Isolate ${node}`}</Label>
       )}
     </>
   );
@@ -141,8 +163,8 @@ interface JoinedSideProps {
 const MIN_LABELLED_WIDTH = 150;
 
 /** Marks the side that the node would join, and counts the running voters of both sides. */
-function JoinedSide({ change: { node, island, actions }, layout: { islands, box } }: JoinedSideProps) {
-  const left = islands.find(({ nodes }) => nodes.includes(node));
+function JoinedSide({ change: { node, island, actions }, layout }: JoinedSideProps) {
+  const left = layout.islands.find(({ nodes }) => nodes.includes(node));
   const staying = left?.nodes.filter((id) => id !== node) ?? [];
   const withNode = usePlayground(({ view }) => countVoters(view, [...island.nodes, node]));
   const withoutNode = usePlayground(({ view }) => countVoters(view, staying));
@@ -150,7 +172,7 @@ function JoinedSide({ change: { node, island, actions }, layout: { islands, box 
   // The node can have been the only connection between the others.
   const staysWhole = sidesOf(worldAfter(world, actions)).some((side) => staying.every((id) => side.includes(id)));
   const { x, y, width, height } = island;
-  const titleOf = (one: Island): Point => ({ x: one.x + one.width / 2, y: one.y + 20 });
+  const titleOf = (one: Island): Point => ({ x: one.x + one.width / 2, y: one.y + 17 });
   return (
     <>
       <rect
@@ -162,9 +184,9 @@ function JoinedSide({ change: { node, island, actions }, layout: { islands, box 
         rx={Math.min(24, width / 4, height / 4)}
       />
       {left !== undefined && staying.length > 0 && staysWhole && Math.min(width, left.width) >= MIN_LABELLED_WIDTH && (
-        <Label look="plain" at={titleOf(left)} box={box}>{`Without ${node}${withoutNode}`}</Label>
+        <Label look="plain" at={titleOf(left)} layout={layout}>{`Without ${node}${withoutNode}`}</Label>
       )}
-      <Label look="join" at={titleOf(island)} box={box}>{`With ${node}${withNode}`}</Label>
+      <Label look="join" at={titleOf(island)} layout={layout}>{`With ${node}${withNode}`}</Label>
     </>
   );
 }
@@ -176,22 +198,24 @@ function countVoters(view: View, nodes: readonly NodeId[]): string {
   return only === undefined || other !== undefined ? '' : `: ${only.count} of ${only.voters}`;
 }
 
-const LABEL_HEIGHT = 28;
+function listTitles({ islands }: StageLayout): readonly Box[] {
+  return islands.flatMap((island) => titleBox(island) ?? []);
+}
 
 interface LabelProps {
   readonly look: 'cut' | 'join' | 'plain';
-  /** Its center, unless that would put a part of it outside the box. */
+  /** Its center, if that place is free. */
   readonly at: Point;
-  readonly box: Box;
+  readonly layout: StageLayout;
+  readonly avoided?: readonly Box[];
   readonly children: string;
 }
 
-function Label({ look, at, box, children }: LabelProps) {
+function Label({ look, at, layout, avoided = [], children }: LabelProps) {
   const width = measureWidth(children, 'sans', 14) + 24;
-  const x = Math.max(box.x, Math.min(at.x - width / 2, box.x + box.width - width));
-  const y = Math.max(box.y, Math.min(at.y - LABEL_HEIGHT / 2, box.y + box.height - LABEL_HEIGHT));
+  const place = placeLabel(layout, at, width, avoided);
   return (
-    <g className="gesture-label" data-look={look} transform={`translate(${x} ${y})`}>
+    <g className="gesture-label" data-look={look} transform={`translate(${place.x} ${place.y})`}>
       <rect width={width} height={LABEL_HEIGHT} rx={8} />
       <text x={width / 2} y={19}>
         {children}

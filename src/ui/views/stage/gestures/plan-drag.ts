@@ -3,18 +3,10 @@ import type { Action } from '../../../../core/timeline/run/action.ts';
 import { sidesOf } from '../../../../core/timeline/run/links.ts';
 import type { World } from '../../../../core/timeline/run/world.ts';
 import { cutOff } from '../cut-off.ts';
-import {
-  distance,
-  distanceToBox,
-  distanceToSegment,
-  type Island,
-  type Point,
-  splitAlong,
-  type StageLayout,
-} from '../geometry.ts';
+import { distance, distanceToBox, distanceToSegment, type Island, type Point, type StageLayout } from '../geometry.ts';
 import { joinSide } from './join-side.ts';
 import { type Carry, type Drag, isNearItsPlace, type Stroke } from './read-pointer.ts';
-import { encloses } from './stroke.ts';
+import { encloses, splitAlong } from './stroke.ts';
 
 /** The effect of a drag on the network if it ends now. The preview draws this, and the release performs it. */
 export type Plan = Change | { readonly type: 'nothing'; readonly advice: string };
@@ -23,7 +15,7 @@ export type Change = { readonly actions: readonly Action[] } &
   /** `nodes` are those in the loop, or on the smaller side of the line. */
   (
     | { readonly type: 'line' | 'loop'; readonly nodes: readonly NodeId[] }
-    | { readonly type: 'isolate'; readonly node: NodeId }
+    | { readonly type: 'isolate'; readonly node: NodeId; readonly at: Point }
     | { readonly type: 'join'; readonly node: NodeId; readonly island: Island }
   );
 
@@ -34,6 +26,7 @@ export function planDrag(drag: Drag, layout: StageLayout, world: World): Plan {
   if (drag.type === 'needs-tool') {
     return nothing('To partition the network with a finger, choose Partition first.');
   }
+  if (drag.type === 'interrupted') return nothing('The browser interrupted the gesture, so nothing changed.');
   if (world.nodes.length === 1) return nothing('One node has no links to cut. Add a node first.');
   return drag.type === 'carry' ? planCarry(drag, layout, world) : planStroke(drag, layout, world);
 }
@@ -69,8 +62,7 @@ function listEnclosed(points: readonly Point[], { nodes }: StageLayout): readonl
 }
 
 function listSmallerSide(points: readonly Point[], layout: StageLayout): readonly NodeId[] {
-  const [from, to] = [points[0], points.at(-1)];
-  const [one, other] = (from && to && splitAlong(layout, from, to)) ?? [[], []];
+  const [one, other] = splitAlong(layout, points) ?? [[], []];
   return one.length <= other.length ? one : other;
 }
 
@@ -93,7 +85,7 @@ function planCarry(carry: Carry, layout: StageLayout, world: World): Plan {
       : { type: 'join', node, island, actions: joinSide(world, node, island.nodes) };
   }
   const isAway = isSplit || isOutsideRing(layout, node, at);
-  return isAway && !isAlone ? { type: 'isolate', node, actions: [{ type: 'isolate', node }] } : stays;
+  return isAway && !isAlone ? { type: 'isolate', node, at, actions: [{ type: 'isolate', node }] } : stays;
 }
 
 /** The gap between two islands belongs to the nearer one, so that a drop on the border isolates nothing. */

@@ -2,14 +2,21 @@ import type { NodeId } from '../../../../core/raft/types.ts';
 import { distance, type Point, REACH, type StageLayout, targetAt } from '../geometry.ts';
 import { extendStroke, isLoop } from './stroke.ts';
 
-/** An input of a pointer on the stage. Places are in the pixels of the layout. */
+/** A mouse, a pen or one finger. */
+export interface Pointer {
+  readonly id: number;
+  readonly type: 'mouse' | 'pen' | 'finger';
+  /** False for a second finger. Each type has a primary pointer of its own. */
+  readonly isPrimary: boolean;
+}
+
+/** An input on the stage. Places are in the pixels of the layout. */
 export type PointerInput =
-  | { readonly type: 'down'; readonly at: Point; readonly isFinger: boolean }
-  | { readonly type: 'move' | 'up'; readonly at: Point }
-  /** Escape, a second finger, a menu, or the browser takes the touch to scroll the page. */
-  | { readonly type: 'cancel' }
-  /** The browser takes the touch, although the page has nothing to scroll. */
-  | { readonly type: 'lost' };
+  | { readonly type: 'down' | 'move' | 'up'; readonly pointer: Pointer; readonly at: Point }
+  /** The browser takes the pointer. `canScroll` is true if it may do so to scroll the page, which the person sees. */
+  | { readonly type: 'lost'; readonly pointer: Pointer; readonly canScroll: boolean }
+  /** Escape, or a menu. */
+  | { readonly type: 'cancel' };
 
 export interface Surface {
   readonly layout: StageLayout;
@@ -32,11 +39,17 @@ export interface Stroke {
   readonly points: readonly Point[];
 }
 
-/** `needs-tool`: a finger draws a loop, pulls a node or swipes up or down without Partition. */
-export type Drag = Carry | Stroke | { readonly type: 'needs-tool' };
+export type Drag =
+  | Carry
+  | Stroke
+  /** A finger draws a loop, pulls a node or swipes up or down without Partition. */
+  | { readonly type: 'needs-tool' }
+  /** The browser took the pointer, and not to scroll. */
+  | { readonly type: 'interrupted' };
 
 /** A pointer that is down. */
 export interface Press {
+  readonly pointer: Pointer;
   readonly from: Point;
   /** The actor that a drag would carry, and its place as seen from the pointer. Undefined if a drag would draw. */
   readonly held: { readonly actor: string; readonly offset: Point } | undefined;
@@ -57,12 +70,15 @@ export interface Reading {
 /** A pointer that moves this far from its press is dragged, in pixels. A carried node that hardly moves is still selected. */
 const DRAG_DISTANCE = { carry: 6, stroke: 12 };
 
-/** Reads one input of a pointer. `press` is that of the reading before. */
+/** Reads one input. Only the pointer that began a press can move or end it. `press` is that of the reading before. */
 export function readPointer(press: Press | undefined, input: PointerInput, surface: Surface): Reading {
   if (input.type === 'cancel' || surface.kind === 'fixed') return { press: undefined };
-  if (input.type === 'down') return { press: startPress(input.at, input.isFinger, surface) };
-  if (press === undefined) return { press };
-  if (input.type === 'lost') return { press: undefined, ...(press.needsTool && { intent: { type: 'needs-tool' } }) };
+  if (input.type === 'down') return { press: readDown(press, input.pointer, input.at, surface) };
+  if (press?.pointer.id !== input.pointer.id) return { press };
+  if (input.type === 'lost') {
+    if (input.canScroll) return { press: undefined };
+    return { press: undefined, intent: { type: press.needsTool ? 'needs-tool' : 'interrupted' } };
+  }
   const moved = movePress(press, input.at, surface);
   if (input.type === 'move') return { press: moved };
   const { drag } = moved;
@@ -76,8 +92,19 @@ export function isNearItsPlace({ places, nodeRadius }: StageLayout, { actor, at 
   return distance(places.get(actor) ?? at, at) <= 2 * nodeRadius;
 }
 
-function startPress(from: Point, isFinger: boolean, { layout, kind, isCutting }: Surface): Press {
-  const press = { from, needsTool: isFinger && !isCutting, points: [from], drag: undefined };
+/**
+ * A palm touches the screen before or while a pen draws. So a touch never disturbs a pen or a mouse, and a touch that only rests
+ * gives way to them. A second finger cancels the first, because the two are about to zoom the page.
+ */
+function readDown(press: Press | undefined, pointer: Pointer, at: Point, surface: Surface): Press | undefined {
+  const isOtherType = press !== undefined && press.pointer.type !== pointer.type;
+  if (isOtherType && (pointer.type === 'finger' || press.drag !== undefined)) return press;
+  return pointer.isPrimary ? startPress(pointer, at, surface) : undefined;
+}
+
+function startPress(pointer: Pointer, from: Point, { layout, kind, isCutting }: Surface): Press {
+  const isFinger = pointer.type === 'finger';
+  const press = { pointer, from, needsTool: isFinger && !isCutting, points: [from], drag: undefined };
   if (kind === 'map') {
     const target = targetAt(layout, from, [], isFinger ? REACH.finger : REACH.mouse);
     const actor = target?.type === 'node' ? target.node : target?.type === 'client' ? 'clients' : undefined;

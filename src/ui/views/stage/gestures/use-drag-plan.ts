@@ -4,7 +4,9 @@ import { ClusterError } from '../../../../play/control/cluster-error.ts';
 import type { World } from '../../../../core/timeline/run/world.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../../state/hooks.ts';
 import { limitOf } from '../../actions/cluster-actions.ts';
+import type { Sides } from '../../side-order.ts';
 import type { StageLayout } from '../geometry.ts';
+import { arrangeSides } from './arrange-sides.ts';
 import { type Plan, planDrag, planRelease } from './plan-drag.ts';
 import type { Drag } from './read-pointer.ts';
 
@@ -15,8 +17,8 @@ interface DragPlan {
   readonly release: (drag: Drag) => void;
 }
 
-/** Plans the drag that is under way, and remembers the plan that the page has drawn. */
-export function useDragPlan(drag: Drag | undefined, layout: StageLayout): DragPlan {
+/** Plans the drag that is under way, and remembers the plan that the page has drawn. `onArrange` gets the sides that a release makes. */
+export function useDragPlan(drag: Drag | undefined, layout: StageLayout, onArrange?: (sides: Sides) => void): DragPlan {
   const actions = useActions();
   const store = usePlaygroundStore();
   const world = usePlayground(({ view }) => (drag === undefined ? undefined : view.world));
@@ -28,9 +30,10 @@ export function useDragPlan(drag: Drag | undefined, layout: StageLayout): DragPl
   const release = (ended: Drag): void => {
     const { view, clock } = store.getState();
     const released = planRelease(planWithin(clock, ended, layout, view.world), shown.current);
-    if (released.type === 'nothing') return actions.notify('info', released.advice);
+    if (released.type === 'nothing') return actions.advise(released.advice);
     const [action] = released.actions;
     if (action === undefined) return;
+    onArrange?.(arrangeSides(released, layout, view.world));
     store.setState({ cutting: undefined, selection: undefined });
     if (released.type !== 'join') return actions.act(action);
     actions.attempt(async () => {

@@ -1,70 +1,18 @@
 import { describe, expect, it } from 'vitest';
 import type { Action } from '../../../../../src/core/timeline/run/action.ts';
 import { linkKey, linksAmong, sidesOf } from '../../../../../src/core/timeline/run/links.ts';
-import { defaultRunConfig } from '../../../../../src/core/timeline/run/run.ts';
-import { initialWorld } from '../../../../../src/core/timeline/run/world.ts';
 import { between, contains, type Point, squareAround } from '../../../../../src/ui/views/stage/geometry.ts';
 import { worldAfter } from '../../../../../src/ui/views/stage/gestures/join-side.ts';
-import { type Plan, planDrag, planRelease } from '../../../../../src/ui/views/stage/gestures/plan-drag.ts';
+import { planDrag, planRelease } from '../../../../../src/ui/views/stage/gestures/plan-drag.ts';
+import type { PointerInput } from '../../../../../src/ui/views/stage/gestures/read-pointer.ts';
 import {
-  type Intent,
-  type PointerInput,
-  type Reading,
-  readPointer,
-  type Surface,
-} from '../../../../../src/ui/views/stage/gestures/read-pointer.ts';
-import { encloses, extendStroke, MAX_STROKE_POINTS } from '../../../../../src/ui/views/stage/gestures/stroke.ts';
-import { layOut } from '../../../../../src/ui/views/stage/layout.ts';
-import { roomOf } from '../../../../../src/ui/views/stage/room.ts';
-
-const LAPTOP = { width: 800, height: 430 };
-const PHONE = { width: 390, height: 300 };
-
-function stageOf(actions: readonly Action[] = [], nodes = 5, { width, height } = LAPTOP) {
-  const world = worldAfter(initialWorld({ ...defaultRunConfig, nodes }), actions);
-  const layout = layOut(world.nodes, sidesOf(world), ['c1'], roomOf(width, height, { hasTools: true }));
-  const placeOf = (id: string): Point => layout.places.get(id) ?? { x: NaN, y: NaN };
-  const read = (
-    path: readonly Point[],
-    options: Partial<Surface> & { isFinger?: boolean; before?: PointerInput } = {},
-  ): Intent | undefined => {
-    const { isFinger = false, before, ...surface } = options;
-    const [first = { x: 0, y: 0 }, ...rest] = path;
-    const inputs: PointerInput[] = [
-      { type: 'down', at: first, isFinger },
-      ...rest.map((at) => ({ type: 'move', at }) as const),
-      ...(before ? [before] : []),
-      { type: 'up', at: rest.at(-1) ?? first },
-    ];
-    const whole: Surface = { layout, kind: 'ring', isCutting: false, ...surface };
-    const readNext = (last: Reading, input: PointerInput): Reading => ({
-      ...last,
-      ...readPointer(last.press, input, whole),
-    });
-    return inputs.reduce(readNext, { press: undefined }).intent;
-  };
-  const plan = (path: readonly Point[]): Plan => {
-    const intent = read(path);
-    if (intent === undefined || intent.type === 'select') throw new Error('This is a click.');
-    return planDrag(intent, layout, world);
-  };
-  const islandOf = (id: string): Point => {
-    const island = layout.islands.find((one) => one.nodes.includes(id));
-    if (island === undefined) throw new Error('The network is not split.');
-    return { x: island.x + island.width / 2, y: island.y + 20 };
-  };
-  return { world, layout, placeOf, islandOf, read, plan, radius: layout.nodeRadius };
-}
-
-const shift = ({ x, y }: Point, dx: number, dy = 0): Point => ({ x: x + dx, y: y + dy });
-
-/** `share` of a circle. */
-function arcAround(center: Point, radius: number, share = 1): readonly Point[] {
-  return Array.from({ length: 25 }, (_, step) => {
-    const angle = (2 * Math.PI * share * step) / 24;
-    return shift(center, radius * Math.cos(angle), radius * Math.sin(angle));
-  });
-}
+  encloses,
+  extendStroke,
+  MAX_STROKE_POINTS,
+  MIN_SPLIT_LINE,
+  splitAlong,
+} from '../../../../../src/ui/views/stage/gestures/stroke.ts';
+import { arcAround, FINGER, MOUSE, PEN, PHONE, shift, stageOf } from './drawn-stage.ts';
 
 describe('A press', () => {
   const { placeOf, read, radius } = stageOf();
@@ -90,13 +38,52 @@ describe('A press', () => {
     expect(read([shift(n2, radius + 1), shift(n2, 200)])?.type).toBe('line');
   });
 
-  it('does nothing after Escape, or after the browser has taken it for scrolling', () => {
-    expect(read([n2, shift(n2, 200)], { before: { type: 'cancel' } })).toBeUndefined();
+  it('does nothing after Escape', () => {
+    expect(read([n2, shift(n2, 200)], { before: [{ type: 'cancel' }] })).toBeUndefined();
   });
 
   it('of a finger asks for Partition if the browser takes it, and nothing scrolls', () => {
-    expect(read([n2], { isFinger: true, before: { type: 'lost' } })).toEqual({ type: 'needs-tool' });
-    expect(read([n2], { isFinger: true, isCutting: true, before: { type: 'lost' } })).toBeUndefined();
+    const lost = { type: 'lost', pointer: FINGER, canScroll: false } as const;
+    expect(read([n2], { pointer: FINGER, before: [lost] })).toEqual({ type: 'needs-tool' });
+    expect(read([n2], { pointer: FINGER, before: [{ ...lost, canScroll: true }] })).toBeUndefined();
+  });
+
+  it.each([MOUSE, PEN, FINGER])('of a $type with Partition says so if the browser takes it', (pointer) => {
+    const before = [{ type: 'lost', pointer, canScroll: false }] as const;
+    expect(read([n2, shift(n2, 200)], { pointer, isCutting: true, before })).toEqual({ type: 'interrupted' });
+  });
+
+  it.each([
+    [PEN, FINGER],
+    [MOUSE, FINGER],
+    [MOUSE, PEN],
+    [FINGER, MOUSE],
+  ])('of a $type that drags is moved and ended by no other pointer', (pointer, other) => {
+    const at = placeOf('n4');
+    const before: readonly PointerInput[] = [
+      { type: 'down', pointer: other, at },
+      { type: 'down', pointer: { ...FINGER, id: 9, isPrimary: false }, at },
+      { type: 'move', pointer: other, at: shift(at, -200) },
+      { type: 'up', pointer: other, at: shift(at, -200) },
+      { type: 'lost', pointer: other, canScroll: false },
+    ];
+    const others =
+      pointer === FINGER ? before.filter((input) => 'pointer' in input && input.pointer === other) : before;
+    expect(read([n2, shift(n2, 200)], { pointer, isCutting: true, before: others })).toEqual({
+      type: 'carry',
+      actor: 'n2',
+      at: shift(n2, 200),
+    });
+  });
+
+  it('of a finger ends with a second finger', () => {
+    const before = [{ type: 'down', pointer: { ...FINGER, id: 9, isPrimary: false }, at: n2 }] as const;
+    expect(read([n2, shift(n2, 200)], { pointer: FINGER, isCutting: true, before })).toBeUndefined();
+  });
+
+  it('of a pen takes the place of a palm that rests', () => {
+    const first = [{ type: 'down', pointer: FINGER, at: placeOf('n4') }] as const;
+    expect(read([n2, shift(n2, 200)], { pointer: PEN, first })).toMatchObject({ type: 'carry', actor: 'n2' });
   });
 
   it('is never a drag in a story or in a frame without tools', () => {
@@ -105,7 +92,7 @@ describe('A press', () => {
   });
 
   it('on the map carries a node over any distance, also by finger', () => {
-    expect(read([n2, shift(n2, 10)], { kind: 'map', isFinger: true })).toEqual({
+    expect(read([n2, shift(n2, 10)], { kind: 'map', pointer: FINGER })).toEqual({
       type: 'carry',
       actor: 'n2',
       at: shift(n2, 10),
@@ -114,7 +101,7 @@ describe('A press', () => {
 
   it('of a finger needs Partition for a loop and for a node, but not for a line or a slip', () => {
     const paths = [arcAround(n2, 70), [n2, shift(n2, 200)], [shift(n2, 70), shift(n2, -200)], [n2, shift(n2, 20)]];
-    const list = (isCutting: boolean) => paths.map((path) => read(path, { isFinger: true, isCutting })?.type);
+    const list = (isCutting: boolean) => paths.map((path) => read(path, { pointer: FINGER, isCutting })?.type);
     expect(list(false)).toEqual(['needs-tool', 'needs-tool', 'line', 'select']);
     expect(list(true)).toEqual(['loop', 'carry', 'line', 'select']);
   });
@@ -155,6 +142,35 @@ describe('A stroke', () => {
     ]);
   });
 
+  it('of the shape V cuts off the node between its ends, which lies on the line through them', () => {
+    const n1 = placeOf('n1');
+    expect(plan([shift(n1, -80), shift(n1, 0, 80), shift(n1, 80)])).toMatchObject({ type: 'line', nodes: ['n1'] });
+  });
+
+  it('with a curl puts the node in the curl on the other side, because each crossing changes sides', () => {
+    const n1 = placeOf('n1');
+    const curl = [
+      [-900, -70],
+      [60, -70],
+      [60, 60],
+      [-60, 60],
+      [-60, -90],
+      [900, -90],
+    ] as const;
+    expect(
+      splitAlong(
+        layout,
+        curl.map(([dx, dy]) => shift(n1, dx, dy)),
+      ),
+    ).toContainEqual(['n1']);
+  });
+
+  it('cuts nothing if its ends are too close', () => {
+    const start = between(placeOf('n1'), placeOf('n2'), 0.5);
+    expect(splitAlong(layout, [start, shift(start, MIN_SPLIT_LINE - 1)])).toBeUndefined();
+    expect(splitAlong(layout, [start, shift(start, MIN_SPLIT_LINE + 1)])).toBeDefined();
+  });
+
   it('says what to try if it separates no nodes', () => {
     const all = arcAround({ x: 400, y: 200 }, 390);
     expect(layout.nodes.every((node) => encloses(all, node))).toBe(true);
@@ -189,6 +205,7 @@ describe('A dropped node', () => {
     expect(plan([n2, shift(n2, 150)])).toEqual({
       type: 'isolate',
       node: 'n2',
+      at: shift(n2, 150),
       actions: [{ type: 'isolate', node: 'n2' }],
     });
     for (const to of [
