@@ -70,19 +70,19 @@ export function FirstSteps({ layout }: { readonly layout: StageLayout }) {
 }
 
 /** As a string, because each search makes a new object. */
-const REBUILD = JSON.stringify({ type: 'rebuild' } satisfies Step);
+const WAIT = JSON.stringify({ type: 'wait' } satisfies Step);
 
-/** A hint that is in sight stays while the run jumps or is rebuilt, because its button would otherwise lose the focus. */
+/** A hint that is in sight stays while its next step is not known, because its button would otherwise lose the focus. */
 function useStep(visit: Visit): Step | undefined {
   const offered = useThrottledSelector((playground) => {
     const { task } = playground.clock;
-    if (task === 'going-to-moment' || task === 'going-back' || task === 'fast-forwarding') return REBUILD;
+    if (task === 'going-to-moment' || task === 'going-back' || task === 'fast-forwarding') return WAIT;
     const run = findOwnRun(playground);
     const step = run && findStep(run, visit);
     return step && JSON.stringify(step);
   });
   const [wasShown, setShown] = useState(false);
-  const isShown = offered === REBUILD ? wasShown : offered !== undefined;
+  const isShown = offered === WAIT ? wasShown : offered !== undefined;
   if (isShown !== wasShown) setShown(isShown);
   return isShown && offered !== undefined ? (JSON.parse(offered) as Step) : undefined;
 }

@@ -1,9 +1,9 @@
 import type { NodeId } from '../../../core/raft/types.ts';
-import type { Action } from '../../../core/timeline/run/action.ts';
 import type { RunConfig } from '../../../core/timeline/run/run.ts';
 import type { ActionMark, Outline } from '../../../core/timeline/view/outline.ts';
 import { leaderOf, operationOf } from '../../../core/timeline/view/selectors.ts';
 import type { RequestView, View } from '../../../core/timeline/view/view.ts';
+import { findMajority, hasCutWithinSide, listPartitions, type Partition, sideOf } from './partitions.ts';
 import { isPlainCluster } from './plain-cluster.ts';
 
 // The hint follows from the run, so Undo takes it back without a state of its own. The steps are:
@@ -11,8 +11,8 @@ import { isPlainCluster } from './plain-cluster.ts';
 //     write, split, write to both leaders, heal, kill, revive
 //
 // The actions tell which steps are done, and the present state tells whether the next one works. So a person can do anything in
-// between: the hint is absent only while its step would fail. A partition counts once both leaders got their writes in it. After any
-// other partition, the split is offered again.
+// between: the hint is absent only while its step would fail. A partition counts once both leaders got their writes in it. If it
+// cannot have exactly two leaders, the hint offers to heal it. After any partition that does not count, the split is offered again.
 // A step is ready only when the view shows what its words claim.
 
 /** The browser stores these names for the steps that a person has taken. `learn` ends all hints. */
@@ -25,14 +25,16 @@ export const storedSteps = ['write', 'kill', 'revive', 'split', 'learn'] as cons
 export type Step =
   | { readonly type: 'write'; readonly leader: NodeId; readonly value: string }
   | { readonly type: 'split'; readonly isReady: boolean; readonly nodes: readonly [leader: NodeId, follower: NodeId] }
+  /** The partition does not lead to two leaders. It has a `reason` only if that is certain. */
+  | { readonly type: 'retry'; readonly reason: 'kept-majority' | 'no-majority' | undefined }
   | { readonly type: 'write-both'; readonly writes: readonly { leader: NodeId; value: string }[] | undefined }
   | { readonly type: 'heal'; readonly isReady: boolean; readonly value: string }
   | { readonly type: 'repair'; readonly value: string }
   | { readonly type: 'kill'; readonly node: NodeId; readonly hasLesson?: boolean }
   | { readonly type: 'revive'; readonly isReady: boolean; readonly node: NodeId }
   | { readonly type: 'learn'; readonly hasLesson?: boolean }
-  /** Undo, Redo or a jump is under way, so the next step is not known yet. */
-  | { readonly type: 'rebuild' };
+  /** The next step is not known yet, because the run jumps or is rebuilt, or because a heal has caused an election. */
+  | { readonly type: 'wait' };
 
 export interface RunSoFar {
   readonly config: RunConfig;
@@ -66,8 +68,6 @@ export const MIN_NODES = 5;
 /** Of requests, and of other actions. The limit keeps the search short in a long run. */
 const MAX_RUN_LENGTH = 200;
 
-const linkActions: ReadonlySet<Action['type']> = new Set(['split', 'cut', 'isolate', 'heal'] as const);
-
 /** Returns true if the steps can begin now. */
 export function canBeginSteps({ config, view }: RunSoFar): boolean {
   const { nodes, cuts } = view.world;
@@ -88,8 +88,8 @@ export function listTakenSteps(run: RunSoFar, skipped: RunLength): readonly stri
     }
     if (step !== 'split') return actions.some(({ action }) => action.type === step);
     if (!actions.some(({ action }) => action.type === 'heal')) return false;
-    const partitions = listPartitions(run, outline.actions.slice(-MAX_RUN_LENGTH));
-    return partitions.some((partition) => isLesson(partition) && actions.includes(partition.end));
+    const partitions = listPartitions(view.world, outline.actions.slice(-MAX_RUN_LENGTH));
+    return listLessons(view, partitions).some(({ end }) => actions.includes(end));
   });
 }
 
@@ -100,17 +100,17 @@ export function findStep(run: RunSoFar, { done, skipped }: Visit): Step | undefi
   if (done.includes('learn') || length > MAX_RUN_LENGTH || !isPlainCluster(config, view)) return undefined;
   const actions = outline.actions.slice(skipped.actions);
   if (listStopped(view).length > 0) return done.includes('revive') ? undefined : offerRevival(view, actions);
-  const partitions = listPartitions(run, actions);
-  const lesson = partitions.find(isLesson);
-  if (view.world.cuts.size > 0) {
-    const partition = partitions.at(-1);
-    return lesson === undefined && partition !== undefined ? findStepInPartition(view, partition) : undefined;
+  const { nodes, cuts } = view.world;
+  const partitions = listPartitions(view.world, actions);
+  const [lesson] = listLessons(view, partitions);
+  if (lesson !== undefined) return cuts.size > 0 ? undefined : findStepAfterLesson(view, lesson, actions, done);
+  const needsSplit = nodes.length >= MIN_NODES && !done.includes('split');
+  if (cuts.size > 0) {
+    return findStepInPartition(view, partitions.at(-1)) ?? (needsSplit ? offerRetry(run, partitions) : undefined);
   }
-  if (lesson !== undefined) return findStepAfterLesson(view, lesson, actions, done);
-  const { nodes } = view.world;
-  if (nodes.length < MIN_NODES || done.includes('split')) return findLaterStep(view, actions, done);
+  if (!needsSplit) return findLaterStep(view, actions, done);
   const leader = findWorkingLeader(view);
-  if (leader === undefined) return undefined;
+  if (leader === undefined) return partitions.length > 0 ? { type: 'wait' } : undefined;
   if (!done.includes('write') && !listTakenSteps(run, skipped).includes('write')) {
     return { type: 'write', leader, value: findUnusedValue(view, 5) };
   }
@@ -118,71 +118,76 @@ export function findStep(run: RunSoFar, { done, skipped }: Visit): Step | undefi
   return { type: 'split', isReady: view.traffic.pending === 0, nodes: [leader, follower] };
 }
 
-/** A split that has cut the leader off from a majority, and the writes that its two sides got. */
-interface Partition {
-  readonly former: NodeId;
-  readonly minority: readonly NodeId[];
-  readonly lost: OnceWrite | undefined;
-  readonly kept: OnceWrite | undefined;
-  /** The next change of the links. */
-  readonly end: ActionMark | undefined;
-}
-
-type Lesson = Partition & { readonly lost: OnceWrite; readonly end: ActionMark };
-
-function listPartitions(run: RunSoFar, actions: readonly ActionMark[]): readonly (Partition | undefined)[] {
-  const changes = actions.filter(({ action }) => linkActions.has(action.type));
-  return changes.map((change, place) => readPartition(run, change, changes[place + 1]));
-}
-
-function readPartition(
-  { outline, view }: RunSoFar,
-  split: ActionMark,
-  end: ActionMark | undefined,
-): Partition | undefined {
-  if (split.action.type !== 'split') return undefined;
-  const former = outline.leaders.filter(({ index }) => index < split.index).at(-1)?.node ?? '';
-  const minority = split.action.groups.find((group) => group.includes(former));
-  const majority = split.action.groups.find((group) => 2 * group.length > view.world.nodes.length);
-  if (minority === undefined || majority === undefined || minority === majority) return undefined;
-  const requests = view.requests.filter(
-    ({ submittedUs }) => submittedUs >= split.atUs && submittedUs <= (end?.atUs ?? Infinity),
-  );
-  return { former, minority, lost: findOnceWrite(requests, [former]), kept: findOnceWrite(requests, majority), end };
+/** A partition in which both sides got a write, and which was healed after the majority had committed its own. */
+interface Lesson {
+  readonly lost: OnceWrite;
+  readonly end: ActionMark;
 }
 
 /** After an early heal the old leader may have refused its write, and the other write may have reached all nodes. */
-function isLesson(partition: Partition | undefined): partition is Lesson {
-  if (partition?.lost === undefined || partition.end?.action.type !== 'heal') return false;
-  const { outcome, endedUs = Infinity } = partition.kept?.request ?? {};
-  return outcome?.type === 'committed' && endedUs <= partition.end.atUs;
+function listLessons(view: View, partitions: readonly Partition[]): readonly Lesson[] {
+  return partitions.flatMap((partition): Lesson[] => {
+    const { majority, end, isHealed } = partition;
+    if (majority === undefined || end === undefined || !isHealed) return [];
+    const minority = view.world.nodes.filter((id) => !majority.includes(id));
+    const lost = findOnceWrite(view, partition, minority);
+    const { outcome, endedUs = Infinity } = findOnceWrite(view, partition, majority)?.request ?? {};
+    return lost !== undefined && outcome?.type === 'committed' && endedUs <= end.atUs ? [{ lost, end }] : [];
+  });
 }
 
-function findStepInPartition(view: View, { former, minority, lost, kept }: Partition): Step | undefined {
-  if (view.nodes[former]?.role !== 'leader') return undefined;
+/** Returns a step if exactly one leader is cut off from a majority, which has or will elect the second one. */
+function findStepInPartition(view: View, partition: Partition | undefined): Step | undefined {
+  const { world } = view;
+  const majority = findMajority(world);
+  if (partition === undefined || majority === undefined || hasCutWithinSide(world)) return undefined;
+  const [former, ...others] = world.nodes.filter((id) => !majority.includes(id) && staysLeader(view, id));
+  if (former === undefined || others.length > 0) return undefined;
+  const lost = findOnceWrite(view, partition, [former]);
+  const kept = findOnceWrite(view, partition, majority);
   const outcome = kept?.request.outcome?.type;
   if (lost === undefined || kept === undefined || (outcome ?? 'committed') !== 'committed') {
-    return offerBothWrites(view, former);
+    return offerBothWrites(view, former, majority);
   }
-  const isStored = minority.every((id) => view.nodes[id]?.disk.log.some((entry) => isEntryOf(entry, lost.value)));
+  const isStored = sideOf(world, former).every((id) =>
+    view.nodes[id]?.disk.log.some((entry) => isEntryOf(entry, lost.value)),
+  );
   return { type: 'heal', isReady: outcome === 'committed' && isStored, value: lost.value };
+}
+
+function offerRetry(run: RunSoFar, partitions: readonly Partition[]): Step {
+  if (findMajority(run.view.world) === undefined) return { type: 'retry', reason: 'no-majority' };
+  return { type: 'retry', reason: hasKeptMajority(run, partitions) ? 'kept-majority' : undefined };
+}
+
+/** Returns true if the only leader was elected before the network was cut, and has been in the majority ever since. */
+function hasKeptMajority({ outline, view }: RunSoFar, partitions: readonly Partition[]): boolean {
+  const [leader, ...others] = view.world.nodes.filter((id) => view.nodes[id]?.role === 'leader');
+  if (leader === undefined || others.length > 0) return false;
+  if (!staysLeader(view, leader) || hasCutWithinSide(view.world)) return false;
+  const unhealed = partitions.slice(partitions.map(({ isHealed }) => isHealed).lastIndexOf(true) + 1);
+  const elected = outline.leaders.filter(({ node }) => node === leader).at(-1)?.index ?? Infinity;
+  return (
+    unhealed.length > 0 && unhealed.every(({ start, majority }) => elected < start.index && majority?.includes(leader))
+  );
 }
 
 function findStepAfterLesson(
   view: View,
-  { minority, lost, end }: Lesson,
+  { lost, end }: Lesson,
   actions: readonly ActionMark[],
   done: readonly string[],
 ): Step | undefined {
   const later = actions.filter(({ index }) => index > end.index);
   if (later.length > 0) return findLaterStep(view, later, done);
-  const isHeld = minority.some((id) => view.nodes[id]?.log.some((entry) => isEntryOf(entry, lost.value)));
-  return isHeld ? { type: 'repair', value: lost.value } : findLaterStep(view, later, done, true);
+  const isHeld = view.world.nodes.some((id) => view.nodes[id]?.log.some((entry) => isEntryOf(entry, lost.value)));
+  if (isHeld) return { type: 'repair', value: lost.value };
+  return findLaterStep(view, later, done, true) ?? { type: 'wait' };
 }
 
-function offerBothWrites(view: View, former: NodeId): Step {
+function offerBothWrites(view: View, former: NodeId, majority: readonly NodeId[]): Step {
   const leader = findWorkingLeader(view);
-  if (leader === undefined || leader === former) return { type: 'write-both', writes: undefined };
+  if (leader === undefined || !majority.includes(leader)) return { type: 'write-both', writes: undefined };
   const value = findUnusedValue(view, 6);
   const writes = [
     { leader: former, value },
@@ -219,7 +224,15 @@ function offerRevival(view: View, actions: readonly ActionMark[]): Step | undefi
 /** Returns the leader once it accepts writes, and has committed its no-op. */
 function findWorkingLeader(view: View): NodeId | undefined {
   const isWorking = view.leadership.state === 'leader' && view.leaderChanges.at(-1)?.committedUs !== undefined;
-  return isWorking ? leaderOf(view) : undefined;
+  const leader = isWorking ? leaderOf(view) : undefined;
+  return leader !== undefined && staysLeader(view, leader) ? leader : undefined;
+}
+
+/** A leader steps down as soon as it hears from a node with a later term, such as one that was cut off (§5.1). */
+function staysLeader({ nodes, world }: View, id: NodeId): boolean {
+  const node = nodes[id];
+  const running = sideOf(world, id).filter((other) => world.machines[other]?.status === 'up');
+  return node?.role === 'leader' && running.every((other) => (nodes[other]?.term ?? 0) <= node.term);
 }
 
 interface OnceWrite {
@@ -227,9 +240,10 @@ interface OnceWrite {
   readonly request: RequestView;
 }
 
-/** Returns the last write that went once to one of these nodes. */
-function findOnceWrite(requests: View['requests'], nodes: readonly NodeId[]): OnceWrite | undefined {
+/** Returns the last write that went once to one of these nodes during the partition. */
+function findOnceWrite({ requests }: View, { start, end }: Partition, nodes: readonly NodeId[]): OnceWrite | undefined {
   return requests
+    .filter(({ submittedUs }) => submittedUs >= start.atUs && submittedUs <= (end?.atUs ?? Infinity))
     .flatMap((request): OnceWrite[] => {
       if (request.operation.type !== 'set') return [];
       const { key, value, once, node = '' } = request.operation;

@@ -16,6 +16,8 @@ export interface StepWords {
   readonly isReady: boolean;
 }
 
+const retryReasons = { 'kept-majority': 'The leader kept its majority.', 'no-majority': 'No side has a majority.' };
+
 export function describeStep(step: Step, hasTouch = false): StepWords {
   const isReady = true;
   switch (step.type) {
@@ -27,6 +29,10 @@ export function describeStep(step: Step, hasTouch = false): StepWords {
       }
       const detail = `Drag along the line, or ${hasTouch ? 'tap' : 'click'} here.`;
       return { number: 2, title: `Cut off ${step.nodes.join(' and ')}`, detail, isReady };
+    }
+    case 'retry': {
+      const detail = step.reason === undefined ? 'The tour needs another cut.' : retryReasons[step.reason];
+      return { title: 'Heal and try again', detail, isReady };
     }
     case 'write-both': {
       const detail = step.writes ? 'Which one has a majority?' : 'Wait for the second leader.';
@@ -46,7 +52,7 @@ export function describeStep(step: Step, hasTouch = false): StepWords {
     }
     case 'learn':
       return { title: 'Learn how it works', detail: 'Take a course of short stories.', isReady };
-    case 'rebuild':
+    case 'wait':
       return { title: 'First steps', detail: 'Wait for the cluster.', isReady: false };
   }
 }
@@ -70,6 +76,7 @@ export function planStep(step: Step, view: View): readonly Action[] {
         ...newRequest(),
         operation: { type: 'set', key: KEY, value, node, once: true },
       }));
+    case 'retry':
     case 'heal':
       return [{ type: 'heal', links: undefined }];
     case 'kill':
@@ -77,7 +84,7 @@ export function planStep(step: Step, view: View): readonly Action[] {
       return [{ type: step.type, node: step.node }];
     case 'repair':
     case 'learn':
-    case 'rebuild':
+    case 'wait':
       return [];
   }
 }

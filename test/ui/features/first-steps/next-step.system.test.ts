@@ -1,5 +1,7 @@
+import fc from 'fast-check';
 import { assert, describe, expect, it, onTestFinished } from 'vitest';
 import { loadPacingRules } from '../../../../src/play/control/run/pacer.ts';
+import { sidesOf } from '../../../../src/core/timeline/run/links.ts';
 import { newClusterConfig, type RunConfig } from '../../../../src/core/timeline/run/run.ts';
 import { nodeIds } from '../../../../src/core/timeline/run/world.ts';
 import { leaderOf, nodesOf, operationOf } from '../../../../src/core/timeline/view/selectors.ts';
@@ -124,8 +126,6 @@ describe('The hint', () => {
     ['kill all', 'revive all', [], 'write'],
     ['load 2', 'load off', ['write'], 'split'],
     ['by-hand on', 'play', ['write'], 'split'],
-    ['isolate 1', 'heal', ['write'], 'split'],
-    ['split 1 | 2 3 4 5', 'heal', ['write'], 'split'],
     ['kill 1', 'revive 1', ['write', 'split', 'write-both'], 'heal'],
     ['disk 800', 'undo', ['write', 'split', 'write-both', 'heal'], 'kill'],
   ])('leaves at "%s" and returns at "%s", after the steps %j', async (fault, repair, types, next) => {
@@ -158,9 +158,134 @@ describe('The hint', () => {
     await awaitStep('write');
     for (const key of 'abcdefgh') await page.type(`${key}=1`);
     await page.play(100);
-    expect(describeStep(step() ?? { type: 'rebuild' }).title).toBe('Watch your request');
+    expect(describeStep(step() ?? { type: 'wait' }).title).toBe('Watch your request');
     expect(describeStep(await awaitStep('split'), true).detail).toBe('Drag along the line, or tap here.');
   });
+});
+
+type Groups = readonly (readonly string[])[];
+
+/** Returns each way to divide the nodes into groups. */
+function listDivisions([first, ...rest]: readonly string[]): readonly Groups[] {
+  if (first === undefined) return [[]];
+  return listDivisions(rest).flatMap((groups) => [
+    [[first], ...groups],
+    ...groups.map((joined) => groups.map((group) => (group === joined ? [first, ...group] : group))),
+  ]);
+}
+
+describe('The tour leads to its lesson', () => {
+  type Tour = Awaited<ReturnType<typeof visit>>;
+  const partitions = listDivisions(nodeIds(5)).filter((groups) => groups.length > 1);
+  const lines = partitions.map((groups) => `split ${groups.map((group) => group.join(' ')).join(' | ')}`);
+  const listLeaders = (view: View) => nodesOf(view).flatMap(({ id, role }) => (role === 'leader' ? [id] : []));
+
+  async function reachSplit(seed: number): Promise<Tour> {
+    const tour = await visit(seed);
+    await tour.takeAll('write');
+    await tour.awaitStep('split');
+    return tour;
+  }
+
+  /** Returns the hint, which must be there, and whose words must be true. */
+  function readHint({ page, step }: Tour): Step {
+    const [hint, { view }] = [step(), page.shown];
+    assert(hint !== undefined, 'The hint is gone.');
+    const majority = sidesOf(view.world).find((side) => side.length >= 3);
+    const sidesOfLeaders = listLeaders(view).map((id) => majority?.includes(id));
+    const { detail } = describeStep(hint);
+    if (detail === 'No side has a majority.') expect(majority).toBeUndefined();
+    if (detail === 'The leader kept its majority.') expect(sidesOfLeaders).toEqual([true]);
+    if (detail === 'Which one has a majority?') expect(sidesOfLeaders.sort()).toEqual([false, true]);
+    if (hint.type === 'heal' && hint.isReady) expect(listHolders(view, hint.value).length).toBeLessThan(3);
+    return hint;
+  }
+
+  async function watch(tour: Tour, realMs: number): Promise<void> {
+    const untilMs = tour.page.nowMs + realMs;
+    await tour.page.playUntil(() => readHint(tour) && tour.page.nowMs >= untilMs);
+  }
+
+  /** Clicks each hint until the lesson, and returns their types. */
+  async function follow(tour: Tour): Promise<readonly Step['type'][]> {
+    const taken: Step[] = [];
+    while (taken.length < 6) {
+      await tour.page.playUntil(() => describeStep(readHint(tour)).isReady);
+      const hint = readHint(tour);
+      if (hint.type === 'kill') break;
+      taken.push(hint);
+      await tour.take(hint);
+    }
+    expect(tour.step()).toMatchObject({ type: 'kill', hasLesson: true });
+    const last = taken.at(-1);
+    assert(last?.type === 'heal');
+    expect(listHolders(tour.page.shown.view, last.value)).toEqual([]);
+    return taken.map(({ type }) => type);
+  }
+
+  it.each(lines.map((line, place) => ({ line, place })))('after "$line"', async ({ line, place }) => {
+    const tour = await reachSplit(1);
+    const { leader } = tour.page;
+    const majority = partitions[place]?.find((group) => group.length >= 3);
+    await tour.page.type(line);
+    await watch(tour, place % 2 === 0 ? 0 : 8_000);
+    if (majority !== undefined && !majority.includes(leader)) {
+      expect(await follow(tour)).toEqual(['write-both', 'heal']);
+      return;
+    }
+    const reason = majority === undefined ? 'No side has a majority.' : 'The leader kept its majority.';
+    expect(describeStep(readHint(tour)).detail).toBe(reason);
+    expect(await follow(tour)).toEqual(['retry', 'split', 'write-both', 'heal']);
+  });
+
+  it.each([
+    { line: 'isolate leader', taken: ['write-both', 'heal'] },
+    { line: 'isolate 1', taken: ['retry', 'split', 'write-both', 'heal'] },
+    { line: 'cut 1 2', taken: ['retry', 'split', 'write-both', 'heal'] },
+  ])('after "$line"', async ({ line, taken }) => {
+    const tour = await reachSplit(1);
+    await tour.page.type(line);
+    await watch(tour, 3_000);
+    expect(await follow(tour)).toEqual(taken);
+  });
+
+  const gestures = fc.array(
+    fc.record({
+      line: fc.constantFrom(...lines.filter((line) => line.split('|').length === 2), ...lines),
+      waitMs: fc.constantFrom(0, 1_000, 8_000),
+      clicks: fc.boolean(),
+    }),
+    { minLength: 2, maxLength: 4 },
+  );
+  it.each(fc.sample(gestures, { seed: 1, numRuns: scaled(200) }).map((list, seed) => ({ list, seed })))(
+    'after several partitions in a row, with seed $seed',
+    async ({ list, seed }) => {
+      const tour = await reachSplit(seed);
+      for (const { line, waitMs, clicks } of list) {
+        await tour.page.type(line);
+        await watch(tour, waitMs);
+        const hint = readHint(tour);
+        if (clicks && hint.type === 'write-both' && hint.writes !== undefined) await tour.take(hint);
+      }
+      await follow(tour);
+    },
+  );
+
+  it('and does not say that a leader kept a majority which it has regained', async () => {
+    const tour = await reachSplit(1);
+    await tour.page.type('split 1 | 2 | 3 | 4 | 5');
+    await tour.page.type('split 1 | 2 3 4 5');
+    await watch(tour, 0);
+    expect(tour.step()).toEqual({ type: 'retry', reason: undefined });
+  });
+});
+
+it('a person who has seen the lesson is not asked to heal a partition', async () => {
+  const { page, step, awaitStep } = await visit(1, {}, ['write', 'split']);
+  await awaitStep('kill');
+  await page.type('isolate 1');
+  await page.play(1_000);
+  expect(step()).toBeUndefined();
 });
 
 it('the split of the hint has one election, whenever the person clicks', async () => {
