@@ -56,7 +56,7 @@ export function createWorkerCluster(opened?: Run | 'last'): ClusterControl {
       claimCluster(name);
       return new DeferredEngine(initialWorld(config), async () => {
         const { WorkerEngine } = await loadEngine();
-        return new WorkerEngine({ seed, config, cluster: name, createWorker });
+        return new WorkerEngine({ seed, config, cluster: name, createWorker, hasSpareWorker: true });
       });
     },
     fastForward,
@@ -117,7 +117,7 @@ async function simulate(actionLog: ActionLog, replay: Replay, untilUs: number): 
 async function fastForwardOptions({ seed, config }: ActionLog): Promise<FastForwardOptions> {
   const { WorkerEngine } = await loadEngine();
   const createEngine = (cluster: string, simulated: SimulatedStart): Engine =>
-    new WorkerEngine({ seed, config, cluster, createWorker, simulated });
+    new WorkerEngine({ seed, config, cluster, createWorker, hasSpareWorker: true, simulated });
   return { createWorker, createEngine, claimCluster };
 }
 
@@ -128,6 +128,7 @@ async function restore(saved: SavedRun, onProgress: (share: number) => void): Pr
   const { readDatabases, WorkerEngine } = await loadEngine();
   const databases = await readDatabases(saved.hasNoDatabases === true ? [] : nodesOfRun(run), cluster, createWorker);
   const { restoreFromDatabases } = await loadChunk(import('../run/restore.ts'));
-  const createEngine = (resume: Resume): Engine => new WorkerEngine({ seed, config, cluster, createWorker, resume });
+  const createEngine = (resume: Resume): Engine =>
+    new WorkerEngine({ seed, config, cluster, createWorker, hasSpareWorker: true, resume });
   return restoreFromDatabases(saved, databases, createEngine, onProgress);
 }

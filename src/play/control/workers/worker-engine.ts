@@ -20,6 +20,7 @@ import type { Engine, Progress } from '../run/engine.ts';
 import { performOnDatabase } from './database-access.ts';
 import type { NodeWorkerHandle } from './node-worker-handle.ts';
 import { type NodeReport, RunningWorkers } from './running-workers.ts';
+import { SpareWorker } from './spare-worker.ts';
 import { simulateStarts, type StartedNode, startNodes } from './start-nodes.ts';
 
 export interface WorkerEngineOptions {
@@ -28,6 +29,8 @@ export interface WorkerEngineOptions {
   /** Names the databases of the nodes: `whitewater/{cluster}/{node}`. */
   readonly cluster: string;
   readonly createWorker: (id: NodeId) => Worker;
+  /** True if a killed node's next worker is loaded in advance. */
+  readonly hasSpareWorker?: boolean;
   /** Where a restored cluster continues: a moment at which no node is up. */
   readonly resume?: Resume;
   /** Where a simulated cluster continues. */
@@ -74,6 +77,7 @@ export class WorkerEngine implements Engine {
   #openSimulated: SimulatedStart['open'] | undefined;
   readonly #state: EngineState;
   readonly #workers: RunningWorkers;
+  readonly #spare: SpareWorker;
   /** Nodes that have a database. If it is empty, it was lost. */
   readonly #begun: Set<NodeId>;
   #nowUs: number;
@@ -93,6 +97,7 @@ export class WorkerEngine implements Engine {
       saved,
     });
     this.#workers = new RunningWorkers(cluster, createWorker);
+    this.#spare = new SpareWorker(createWorker);
     this.#begun = new Set(saved?.begun);
     this.#nowUs = saved?.nowUs ?? 0;
     this.#lookaheadUs = smallestLatencyUs(this.world);
@@ -137,6 +142,8 @@ export class WorkerEngine implements Engine {
   }
 
   async act(action: Action): Promise<Progress> {
+    const expectsRevival = action.type === 'kill' && action.reason !== 'removed';
+    if (expectsRevival && this.#options.hasSpareWorker === true) this.#spare.prepare(action.node);
     await this.#crashBrokenWorkers();
     const plan = this.#plan(action);
     const { cluster, createWorker } = this.#options;
@@ -150,6 +157,7 @@ export class WorkerEngine implements Engine {
 
   async dispose(): Promise<void> {
     this.#workers.dispose();
+    this.#spare.discard();
   }
 
   #takeProgress(): Progress {
@@ -283,13 +291,12 @@ export class WorkerEngine implements Engine {
     world: World,
     open?: SimulatedStart['open'],
   ): Promise<{ readonly started: StartedNodes; readonly failures: ReadonlyMap<NodeId, string> }> {
-    const { cluster, createWorker } = this.#options;
     const failures = new Map<NodeId, string>();
     // They get new channels, on which nothing has been sent.
     this.#workers.forgetExpected(nodes);
     const started = await startNodes(nodes, {
-      cluster,
-      createWorker,
+      cluster: this.#options.cluster,
+      createWorker: (id) => this.#spare.take(id),
       hasBegun: (id) => this.#begun.has(id),
       running: this.#workers.handles,
       start: this.#startOptions(world),
