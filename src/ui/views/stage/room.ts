@@ -21,7 +21,8 @@ const FIRST_STEP = { width: 290, height: 76 };
 const LOW_FIRST_STEP = { width: 290, height: 124 };
 /** There is no hint while presenting, or by hand. */
 const SWITCH = { width: 140, height: 56 };
-const HOSTED_TOOLS = { width: 250, height: 60 };
+/** With Revive all and Heal beside them, so that the nodes need not move when these appear. */
+const HOSTED_TOOLS = { width: 490, height: 60 };
 const TOOLS = { width: 92, height: 232 };
 const SMALL_TOOLS = { width: 60, height: 178 };
 const CHIP_ROW_HEIGHT = { wide: 24, narrow: 32, low: 24 };
