@@ -3,14 +3,14 @@ import { labelBox, termBox, topBadgeBox } from './ring.ts';
 
 /** More open requests are only counted. */
 const MAX_ROWS = 3;
-/** A narrow row has its node below its request. It fits between the sides of a partition and the edge of the stage. */
-export const rowSizes = { wide: { width: 156, height: 26 }, narrow: { width: 62, height: 50 } };
+/** A narrow row has its node below its request. It fits between the nodes of a partition and the edge of the stage. */
+export const rowSizes = { wide: { width: 156, height: 30 }, narrow: { width: 60, height: 46 } };
 const COUNT_HEIGHT = 20;
 /** A stage that is narrower is that of a phone. */
 const MIN_STAGE_WIDTH = 560;
 /** Room for the election timer around a node, and for a write on top of it. */
 const TIMER_MARGIN = 10;
-const BADGE_WIDTH = 110;
+const BADGE_WIDTH = 120;
 
 /** The box of the list, and how many requests it can name. A line above them counts the others. */
 export interface ListPlace extends Box {
@@ -33,11 +33,13 @@ export function placeList(layout: StageLayout, client: Point): ListPlace | undef
     ]),
   ].filter(({ width }) => width > 0);
   const bottom = client.y - CLIENT_RADIUS - 6;
+  // The box of the layout keeps a margin from the edge of the stage.
+  const right = Math.min(client.x + rowSizes.narrow.width / 2, box.x + box.width);
   for (let rows = MAX_ROWS; rows > 0; rows -= 1) {
     for (const shape of ['wide', 'narrow'] as const) {
       const { width, height: rowHeight } = rowSizes[shape];
       const height = rows * rowHeight + COUNT_HEIGHT;
-      const place = { x: client.x + rowSizes.narrow.width / 2 - width, y: bottom - height, width, height };
+      const place = { x: right - width, y: bottom - height, width, height };
       if (place.y >= box.y && !taken.some((one) => overlaps(one, place))) return { ...place, rows, shape };
     }
   }

@@ -10,8 +10,9 @@ import { CLIENT_RADIUS, type Point, type StageLayout } from './geometry.ts';
 import { type ListPlace, placeList, rowSizes } from './open-request-room.ts';
 import { labelRequest } from './request-label.ts';
 
-const chipWidths = { wide: 76, narrow: rowSizes.narrow.width };
-const TIMER_RADIUS = 6;
+const labelWidths = { wide: 80, narrow: rowSizes.narrow.width };
+const ROW_GAP = 6;
+const TIMER_RADIUS = 4;
 /** The timer moves in this many steps, so that React does not draw it in each frame. */
 const TIMER_STEPS = 20;
 
@@ -49,7 +50,7 @@ export function OpenRequests({ layout, client }: OpenRequestsProps) {
       {count > shown.length && (
         <text
           className="open-more"
-          x={chipWidths[shape] / 2}
+          x={rowSizes[shape].width / 2}
           y={topOf(0) - 5}
         >{`${countOf(count - shown.length)} more`}</text>
       )}
@@ -70,6 +71,7 @@ interface OpenRequestProps {
   readonly top: number;
 }
 
+/** One outline holds the request and its node, so that the node cannot seem to belong to the next request. */
 function OpenRequest({ request, shape, top }: OpenRequestProps) {
   const waitIn = (playground: Playground): Wait => findWait(contextOf(playground), request);
   const words = usePlayground((playground) => nameWait(waitIn(playground)));
@@ -79,22 +81,23 @@ function OpenRequest({ request, shape, top }: OpenRequestProps) {
       retry && Math.ceil(TIMER_STEPS * Math.min(1, (retry.atUs - playground.shownUs) / (retry.atUs - retry.fromUs)))
     );
   });
-  const chipWidth = chipWidths[shape];
-  const note = shape === 'wide' ? { x: chipWidth + 6, y: 13 } : { x: 0, y: 34 };
+  const { width, height } = rowSizes[shape];
+  const labelWidth = labelWidths[shape];
+  const note = shape === 'wide' ? { x: labelWidth + 4, y: 16 } : { x: 2, y: 32 };
   return (
     <g className="open-request" transform={`translate(0 ${top})`}>
-      <rect y={2} width={chipWidth} height={22} rx={6} />
-      <text className="open-label" x={chipWidth / 2} y={18}>
-        {labelRequest(request.operation, {}, chipWidth - 8)}
+      <rect y={ROW_GAP / 2} width={width} height={height - ROW_GAP} rx={6} />
+      <text className="open-label" x={labelWidth / 2} y={20}>
+        {labelRequest(request.operation, {}, labelWidth - 8)}
       </text>
       {stepsLeft !== undefined && (
-        <g className="retry-timer" transform={`translate(${note.x + 7} ${note.y}) rotate(-90)`}>
+        <g className="retry-timer" transform={`translate(${note.x + 6} ${note.y}) rotate(-90)`}>
           <title>Time until the retry</title>
           <circle r={TIMER_RADIUS} />
           <circle r={TIMER_RADIUS} pathLength={TIMER_STEPS} strokeDasharray={`${stepsLeft} ${TIMER_STEPS}`} />
         </g>
       )}
-      <text className="open-note" x={note.x + (stepsLeft === undefined ? 2 : 18)} y={note.y + 4}>
+      <text className="open-note" x={note.x + (stepsLeft === undefined ? 4 : 14)} y={note.y + 4}>
         {words}
       </text>
     </g>

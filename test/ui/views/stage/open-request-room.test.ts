@@ -16,6 +16,13 @@ it.each([0, 1, 2])('a laptop lists three open requests, with %i nodes split off'
   expect(place(792, 406, 5, apart)[1]?.rows).toBe(3);
 });
 
+it.each([3, 5])('the list beside %i nodes keeps a margin from the edge of the stage', (count) => {
+  for (const apart of [0, 1]) {
+    const { x = NaN, width = NaN } = place(792, 406, count, apart)[1] ?? {};
+    expect(792 - x - width).toBeGreaterThanOrEqual(8);
+  }
+});
+
 it('a phone only counts them', () => {
   expect(place(390, 300, 3)[1]).toBeUndefined();
 });
