@@ -196,14 +196,18 @@ describe('The tour leads to its lesson', () => {
     const { detail } = describeStep(hint);
     if (detail === 'No side has a majority.') expect(majority).toBeUndefined();
     if (detail === 'The leader kept its majority.') expect(sidesOfLeaders).toEqual([true]);
-    if (detail === 'Which one has a majority?') expect(sidesOfLeaders.sort()).toEqual([false, true]);
+    if (detail === 'Which one has a majority?')
+      expect([sidesOfLeaders.length, new Set(sidesOfLeaders)]).toEqual([2, new Set([true, false])]);
     if (hint.type === 'heal' && hint.isReady) expect(listHolders(view, hint.value).length).toBeLessThan(3);
     return hint;
   }
 
   async function watch(tour: Tour, realMs: number): Promise<void> {
     const untilMs = tour.page.nowMs + realMs;
-    await tour.page.playUntil(() => readHint(tour) && tour.page.nowMs >= untilMs);
+    await tour.page.playUntil(() => {
+      readHint(tour);
+      return tour.page.nowMs >= untilMs;
+    });
   }
 
   /** Clicks each hint until the lesson, and returns their types. */
