@@ -196,8 +196,9 @@ describe('The tour leads to its lesson', () => {
     const { detail } = describeStep(hint);
     if (detail === 'No side has a majority.') expect(majority).toBeUndefined();
     if (detail === 'The leader kept its majority.') expect(sidesOfLeaders).toEqual([true]);
-    if (detail === 'Which one has a majority?')
+    if (detail === 'Which one has a majority?') {
       expect([sidesOfLeaders.length, new Set(sidesOfLeaders)]).toEqual([2, new Set([true, false])]);
+    }
     if (hint.type === 'heal' && hint.isReady) expect(listHolders(view, hint.value).length).toBeLessThan(3);
     return hint;
   }
