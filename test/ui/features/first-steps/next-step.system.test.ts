@@ -15,7 +15,7 @@ import {
 } from '../../../../src/ui/features/first-steps/next-step.ts';
 import { describeStep, planStep } from '../../../../src/ui/features/first-steps/step-offer.ts';
 import { splitForOneElection } from '../../../../src/ui/features/first-steps/timed-split.ts';
-import { splitAlong } from '../../../../src/ui/views/stage/geometry.ts';
+import { splitAlong } from '../../../../src/ui/views/stage/gestures/stroke.ts';
 import { layOut } from '../../../../src/ui/views/stage/layout.ts';
 import { roomOf } from '../../../../src/ui/views/stage/room.ts';
 import { PacedPage } from '../../../support/paced-page.ts';
@@ -338,7 +338,7 @@ it.each([
     for (const [place, leader] of ids.entries()) {
       const pair = [leader, ids.at(place - 1) ?? ''].sort();
       const line = findGuideLine(layout, pair);
-      expect(line && splitAlong(layout, line.from, line.to), `${leader} of ${count}`).toContainEqual(pair);
+      expect(line && splitAlong(layout, [line.from, line.to]), `${leader} of ${count}`).toContainEqual(pair);
     }
   }
 });
