@@ -51,7 +51,8 @@ export class NoticeBoard {
 
   readonly advise = (advice: string | undefined): void => {
     this.#keep(({ cause }) => cause.type !== 'gesture');
-    if (advice !== undefined) this.notify('info', advice, undefined, { type: 'gesture' });
+    const actionCount = this.#store.getState().liveTimeline.outline.actions.length;
+    if (advice !== undefined) this.notify('info', advice, undefined, { type: 'gesture', actionCount });
   };
 
   /** Shows the message of an error for as long as it is true. */
@@ -132,6 +133,7 @@ function reviewNotice(notice: Notice, { liveTimeline, clock }: Playground): Noti
       return keepIf(leaderOf(view) === undefined);
     case 'refusal':
       return keepIf(cause.holdsIn(view));
+    case 'gesture':
     case 'failure': {
       // Actions of a replay, and late reports of real nodes, are not what the person did next.
       const isByPerson = clock.replay === undefined && clock.real === undefined;

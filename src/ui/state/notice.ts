@@ -16,8 +16,8 @@ export type NoticeCause =
   | { readonly type: 'unsaved' }
   /** A note on a line of a story or a challenge. Ends when the next one opens. */
   | { readonly type: 'story-file' }
-  /** Advice on a gesture. There is one such notice, which the next gesture ends. */
-  | { readonly type: 'gesture' }
+  /** Advice on a gesture. There is one such notice, which ends with the next gesture, or with the next action after that many. */
+  | { readonly type: 'gesture'; readonly actionCount: number }
   /** Ends when a node leads. */
   | { readonly type: 'no-leader' }
   /** An impossible action. Ends when the action is possible, or impossible for another reason. */

@@ -326,7 +326,7 @@ function createActions(
       return;
     }
     const { cuts } = changeWorld(view.world, action, shownUs);
-    if ([...view.world.cuts].some((link) => !cuts.has(link))) advise('The split replaces the earlier cuts.');
+    if ([...view.world.cuts].some((link) => !cuts.has(link))) notify('info', 'The split replaces the earlier cuts.');
   };
   return {
     playFrame,

@@ -13,7 +13,7 @@ export function orderSides(
   xOf = (id: NodeId): number => (sides.length === nodes.length ? 0 : placeOnUnitRing(nodes, id).x),
 ): Sides {
   const centerOf = (side: readonly NodeId[]): number => side.reduce((sum, id) => sum + xOf(id), 0) / side.length;
-  // The layout gets the sides by their first nodes, so that order decides between equals.
+  // The first nodes decide between equals, so that the order of the given sides plays no part.
   const firstOf = (side: readonly NodeId[]): number => nodes.findIndex((id) => side.includes(id));
   return sides
     .map((side) => nodes.filter((id) => side.includes(id)))

@@ -29,7 +29,7 @@ export interface WorkerEngineOptions {
   /** Names the databases of the nodes: `whitewater/{cluster}/{node}`. */
   readonly cluster: string;
   readonly createWorker: (id: NodeId) => Worker;
-  /** True if a killed node's next worker is loaded in advance. */
+  /** True if a killed node's next worker is loaded in advance. Tests that count their workers leave it out. */
   readonly hasSpareWorker?: boolean;
   /** Where a restored cluster continues: a moment at which no node is up. */
   readonly resume?: Resume;

@@ -139,7 +139,7 @@ export class OutageWriter {
       last.end = undefined;
       return;
     }
-    // The state counts after all actions of one moment.
+    // A later action of the same moment takes the setback back, such as a revival just after a kill.
     const isOfAction = event.type === 'action' || event.type === 'started';
     if (!hasOutage && isOfAction && last?.start.atUs === atUs && last.isFirstWait !== true) {
       outages.pop();
@@ -331,7 +331,8 @@ export function saysNothing(outage: Outage, { world }: View): boolean {
 
 /** For a view in which no leader has been ready yet: returns true if there is no quorum, or if an elected leader does not work. */
 function hasSetback({ leadership: { state }, leaderChanges }: View): boolean {
-  return state === 'no-quorum' || leaderChanges.length > (state === 'leader' ? 1 : 0);
+  const workingLeaders = state === 'leader' ? 1 : 0;
+  return state === 'no-quorum' || leaderChanges.length > workingLeaders;
 }
 
 /** Tells of the view's outage that ends at that time. */

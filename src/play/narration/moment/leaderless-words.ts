@@ -44,17 +44,18 @@ export function tellLeaderless(context: Now): Line {
   // The page can attach to a real cluster after its election, and a file can begin after one.
   const named = nodesOf(view).find((one) => one.term === term && isUnseen(context, one.leader ?? ''))?.leader;
   const former = view.leaderChanges.at(-1)?.leader ?? leaders[0]?.id ?? named;
-  const lastAction = leaders.length === 0 ? findLastAction(context)?.action.type : undefined;
-  // Nodes are revived one by one, so the former leader can be the next.
+  const lastAction = leaders.length === 0 ? findLastAction(context) : undefined;
+  // Revive all starts the nodes one by one at the same moment, so the former leader can be the next.
   const isReviving =
-    lastAction === 'revive' &&
+    lastAction?.action.type === 'revive' &&
+    lastAction.atUs === context.nowUs &&
     former !== undefined &&
     view.world.machines[former]?.status === 'down' &&
     !isUnseen(context, former);
   if (isReviving || (former === undefined && nodesOf(view).some((node) => node.term > 0))) {
     return { text: `No node leads, ${next}.`, why };
   }
-  if (former === undefined || lastAction === 'power-return') {
+  if (former === undefined || lastAction?.action.type === 'power-return') {
     return {
       text: isManual ? NO_CAMPAIGN : 'The first node whose timer runs out asks for votes.',
       why,

@@ -126,13 +126,15 @@ interface Lesson {
 
 /** After an early heal the old leader may have refused its write, and the other write may have reached all nodes. */
 function listLessons(view: View, partitions: readonly Partition[]): readonly Lesson[] {
-  return partitions.flatMap((partition): Lesson[] => {
-    const { majority, end, isHealed } = partition;
-    if (majority === undefined || end === undefined || !isHealed) return [];
+  return partitions.flatMap((partition, place): Lesson[] => {
+    const { majority, end } = partition;
+    // A person can carry the nodes back one at a time.
+    const heal = partitions.slice(place).find(({ isHealed }) => isHealed)?.end;
+    if (majority === undefined || end === undefined || heal === undefined) return [];
     const minority = view.world.nodes.filter((id) => !majority.includes(id));
     const lost = findOnceWrite(view, partition, minority);
     const { outcome, endedUs = Infinity } = findOnceWrite(view, partition, majority)?.request ?? {};
-    return lost !== undefined && outcome?.type === 'committed' && endedUs <= end.atUs ? [{ lost, end }] : [];
+    return lost !== undefined && outcome?.type === 'committed' && endedUs <= end.atUs ? [{ lost, end: heal }] : [];
   });
 }
 

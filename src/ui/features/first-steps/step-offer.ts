@@ -35,7 +35,7 @@ export function describeStep(step: Step, hasTouch = false): StepWords {
       return { title: 'Heal and try again', detail, isReady };
     }
     case 'write-both': {
-      const detail = step.writes ? 'Which one has a majority?' : 'Wait for the second leader.';
+      const detail = step.writes ? 'Which one has a majority?' : 'Wait for a working leader.';
       return { number: 3, title: 'Write to both leaders', detail, isReady: step.writes !== undefined };
     }
     case 'heal': {

@@ -21,8 +21,9 @@ const FIRST_STEP = { width: 290, height: 76 };
 const LOW_FIRST_STEP = { width: 290, height: 124 };
 /** There is no hint while presenting, or by hand. */
 const SWITCH = { width: 140, height: 56 };
-/** With Revive all and Heal beside them, so that the nodes need not move when these appear. */
-const HOSTED_TOOLS = { width: 490, height: 60 };
+const HOSTED_TOOLS = { width: 250, height: 60 };
+/** Revive all and Heal below those tools. The ring always leaves them room, so that the nodes need not move when they appear. */
+const HOSTED_REPAIRS = { width: 130, height: 156 };
 const TOOLS = { width: 92, height: 232 };
 const SMALL_TOOLS = { width: 60, height: 178 };
 const CHIP_ROW_HEIGHT = { wide: 24, narrow: 32, low: 24 };
@@ -73,7 +74,11 @@ export function roomOf(stageWidth: number, stageHeight: number, parts: StagePart
   const top = wordScale > typeScale ? Math.max(headline.height, corner.height) : headline.height;
   const tools = [
     { ...column, x: 0, y: floor - column.height },
-    { ...corner, x: width - corner.width, y: 0 },
+    ...[corner, ...(hasDevices ? [scale(HOSTED_REPAIRS, typeScale)] : [])].map((part) => ({
+      ...part,
+      x: width - part.width,
+      y: 0,
+    })),
   ];
   return {
     hasDevices,

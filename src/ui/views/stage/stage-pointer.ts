@@ -109,6 +109,7 @@ export function useStagePointer({
       if (event.button !== 0) return;
       const [at, pointer] = [pointOf(event, zoom), pointerOf(event)];
       take({ type: 'down', pointer, at });
+      // A second finger, and a pointer that lands during the press of another, start no click either.
       if (!pointer.isPrimary || (press.current !== undefined && !isPressing(event))) return;
       pressReach.current = reachOf(event);
       const target = findTarget(at, pressReach.current);
@@ -141,7 +142,7 @@ export function useStagePointer({
       }
       const wasDragged = press.current.drag !== undefined;
       move(event);
-      if (wasDragged || !isPressing(event) || !isHandled.current) return;
+      if (wasDragged || press.current?.drag === undefined) return;
       leave();
       event.currentTarget.setPointerCapture(event.pointerId);
     },
@@ -163,7 +164,7 @@ export function useStagePointer({
       if (mode === 'guided') event.preventDefault();
     },
     onPointerCancel: (event: PointerEvent<HTMLDivElement>): void =>
-      take({ type: 'lost', pointer: pointerOf(event), canScroll: event.pointerType !== 'mouse' && canScrollPage() }),
+      take({ type: 'lost', pointer: pointerOf(event), canScroll: canScrollPage() }),
     /** Selects the target. A link or a message gets the same menu as with a right click. */
     onClick(event: MouseEvent<HTMLDivElement>): void {
       if (isHandled.current || press.current !== undefined || event.detail === 0) return;

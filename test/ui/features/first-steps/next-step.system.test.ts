@@ -285,6 +285,21 @@ describe('The tour leads to its lesson', () => {
   });
 });
 
+it('the lesson counts if the person carries the nodes back one at a time', async () => {
+  const { page, awaitStep, take, takeAll } = await visit(1);
+  await takeAll('write');
+  const split = await awaitStep('split');
+  await take(split);
+  await takeAll('write-both');
+  await awaitStep('heal');
+  const [leader] = split.nodes;
+  const others = page.shown.view.world.nodes.filter((id) => id !== leader);
+  await page.cluster.act({ type: 'split', groups: [[leader], others] });
+  await page.play(1_000);
+  await page.cluster.act({ type: 'heal', links: undefined });
+  expect((await awaitStep('kill')).hasLesson).toBe(true);
+});
+
 it('a person who has seen the lesson is not asked to heal a partition', async () => {
   const { page, step, awaitStep } = await visit(1, {}, ['write', 'split']);
   await awaitStep('kill');

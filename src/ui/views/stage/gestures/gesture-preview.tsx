@@ -172,6 +172,7 @@ function JoinedSide({ change: { node, island, actions }, layout }: JoinedSidePro
   // The node can have been the only connection between the others.
   const staysWhole = sidesOf(worldAfter(world, actions)).some((side) => staying.every((id) => side.includes(id)));
   const { x, y, width, height } = island;
+  const besides = (own: Island): readonly Box[] => layout.islands.filter((other) => other !== own);
   const titleOf = (one: Island): Point => ({ x: one.x + one.width / 2, y: one.y + 17 });
   return (
     <>
@@ -184,9 +185,19 @@ function JoinedSide({ change: { node, island, actions }, layout }: JoinedSidePro
         rx={Math.min(24, width / 4, height / 4)}
       />
       {left !== undefined && staying.length > 0 && staysWhole && Math.min(width, left.width) >= MIN_LABELLED_WIDTH && (
-        <Label look="plain" at={titleOf(left)} layout={layout}>{`Without ${node}${withoutNode}`}</Label>
+        <Label
+          look="plain"
+          at={titleOf(left)}
+          layout={layout}
+          avoided={besides(left)}
+        >{`Without ${node}${withoutNode}`}</Label>
       )}
-      <Label look="join" at={titleOf(island)} layout={layout}>{`With ${node}${withNode}`}</Label>
+      <Label
+        look="join"
+        at={titleOf(island)}
+        layout={layout}
+        avoided={besides(island)}
+      >{`With ${node}${withNode}`}</Label>
     </>
   );
 }

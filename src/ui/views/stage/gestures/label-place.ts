@@ -13,8 +13,8 @@ export const LABEL_HEIGHT = 28;
 
 /** The timer and the badges of a node reach this far beyond its circle, in pixels. */
 const NODE_MARGIN = 14;
-const STEP = 10;
-const MAX_STEPS = 40;
+const STEP = 14;
+const MAX_STEPS = 22;
 
 let offsets: readonly Point[] | undefined;
 

@@ -13,7 +13,7 @@ export interface Pointer {
 /** An input on the stage. Places are in the pixels of the layout. */
 export type PointerInput =
   | { readonly type: 'down' | 'move' | 'up'; readonly pointer: Pointer; readonly at: Point }
-  /** The browser takes the pointer. `canScroll` is true if it may do so to scroll the page, which the person sees. */
+  /** The browser takes the pointer. `canScroll` is true if the page has anything to scroll. A finger without Partition then does that. */
   | { readonly type: 'lost'; readonly pointer: Pointer; readonly canScroll: boolean }
   /** Escape, or a menu. */
   | { readonly type: 'cancel' };
@@ -44,7 +44,7 @@ export type Drag =
   | Stroke
   /** A finger draws a loop, pulls a node or swipes up or down without Partition. */
   | { readonly type: 'needs-tool' }
-  /** The browser took the pointer, and not to scroll. */
+  /** The browser took a pointer that needs no tool. */
   | { readonly type: 'interrupted' };
 
 /** A pointer that is down. */
@@ -76,8 +76,8 @@ export function readPointer(press: Press | undefined, input: PointerInput, surfa
   if (input.type === 'down') return { press: readDown(press, input.pointer, input.at, surface) };
   if (press?.pointer.id !== input.pointer.id) return { press };
   if (input.type === 'lost') {
-    if (input.canScroll) return { press: undefined };
-    return { press: undefined, intent: { type: press.needsTool ? 'needs-tool' : 'interrupted' } };
+    if (!press.needsTool) return { press: undefined, intent: { type: 'interrupted' } };
+    return input.canScroll ? { press: undefined } : { press: undefined, intent: { type: 'needs-tool' } };
   }
   const moved = movePress(press, input.at, surface);
   if (input.type === 'move') return { press: moved };
@@ -93,8 +93,8 @@ export function isNearItsPlace({ places, nodeRadius }: StageLayout, { actor, at 
 }
 
 /**
- * A palm touches the screen before or while a pen draws. So a touch never disturbs a pen or a mouse, and a touch that only rests
- * gives way to them. A second finger cancels the first, because the two are about to zoom the page.
+ * A palm touches the screen before or while a pen draws. So a touch is ignored while a pen or a mouse is down, and a press that is
+ * no drag yet gives way to them. A second finger cancels the first, because the two are about to zoom the page.
  */
 function readDown(press: Press | undefined, pointer: Pointer, at: Point, surface: Surface): Press | undefined {
   const isOtherType = press !== undefined && press.pointer.type !== pointer.type;

@@ -49,7 +49,7 @@ describe('A press', () => {
   });
 
   it.each([MOUSE, PEN, FINGER])('of a $type with Partition says so if the browser takes it', (pointer) => {
-    const before = [{ type: 'lost', pointer, canScroll: false }] as const;
+    const before = [{ type: 'lost', pointer, canScroll: true }] as const;
     expect(read([n2, shift(n2, 200)], { pointer, isCutting: true, before })).toEqual({ type: 'interrupted' });
   });
 
