@@ -388,6 +388,7 @@ const statusSchema = v.object({
   keys: v.number(),
   waiting: v.optional(v.string()),
   removed: v.optional(v.string()),
+  replaced: v.optional(v.string()),
   timingWarnings: v.optional(v.array(v.string())),
   peers: v.array(
     v.object({

@@ -127,8 +127,8 @@ function roleOf({ role }: NodeState, membership: string): string {
 function findProblems(states: readonly (NodeState | undefined)[]): ReadonlyMap<NodeId, string> {
   const problems = new Map<NodeId, string>();
   const running = states.filter((state) => state !== undefined);
-  for (const { id, waiting, removed } of running) {
-    const problem = removed ?? waiting;
+  for (const { id, waiting, removed, replaced } of running) {
+    const problem = replaced ?? removed ?? waiting;
     if (problem !== undefined) problems.set(id, problem);
   }
   for (const { peers } of running) {

@@ -32,7 +32,7 @@ async function play(lines: string) {
 describe('On the running clock', () => {
   it('a wiped node is not said to be under repair', async () => {
     const { text, why, report } = await play(`${led()}; kill 3; wipe 3; revive 3; wait 1s`);
-    expect(text).toBe('n1 ignores n3, because n3 has a new disk. Re-admit it with “replace 3”.');
+    expect(text).toBe('n1 ignores n3, because n3 has another disk. Re-admit it with “replace 3”.');
     expect(report()).toContain('n3 had a disk that n1 did not know');
     expect(why + report()).not.toMatch(/go(es)? back/);
   });

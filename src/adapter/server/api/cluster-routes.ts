@@ -57,6 +57,7 @@ export function addClusterRoutes(app: FastifyInstance, node: ServedNode, tls: Tl
   });
   app.get('/ready', () => {
     requireRunning(node, 'not-ready');
+    if (node.exclusion !== undefined) throw new Problem('not-ready', node.exclusion);
     if (node.isWriteOverdue) throw new Problem('not-ready', `${node.id} waits for an overdue write to its disk.`);
     const { leader, role: ownRole } = node.status();
     if (leader === undefined) throw new Problem('not-ready', `${node.id} knows no leader.`);

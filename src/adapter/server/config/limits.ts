@@ -140,6 +140,8 @@ export const MAX_QUEUED_BYTES = 33_554_432;
 export const MAX_QUEUED_OFFLINE = 100;
 /** Peers recognise an older copy of a disk that has run again within this many starts of its node. */
 export const MAX_WRITE_GAPS = 32;
+/** A node remembers the last write of this many disks of each peer, among them the one that the configuration names. */
+export const MAX_REMEMBERED_DISKS = 8;
 /** A node remembers this many earlier or refused processes of each peer, and refuses them if they return. */
 export const MAX_REMEMBERED_PROCESSES = 32;
 /** `status` reports a refused second process of a node for this long after its last attempt to connect. */

@@ -32,6 +32,7 @@ export interface AdmissionPorts {
   readonly admit: (peer: NodeId, admission: Admission) => void;
   /** The latest configuration in this node's log. */
   readonly configuration: () => Configuration;
+  readonly isLeader: () => boolean;
   /** The node belongs to a cluster now. `created` is the first configuration, if the node was created with the cluster. */
   readonly onJoined: (created: Configuration | undefined) => void;
   /** A member that was added while it was not connected has connected. Only the leader can tell the others the name of its disk. */
@@ -47,11 +48,13 @@ export class ClusterAdmission {
   readonly #id: NodeId;
   /** Peers that had no cluster when they connected, and have joined this one since. */
   readonly #joined = new WeakSet<PeerIdentity>();
+  /** Peers of this cluster whose disks this node has found replaced while it led. */
+  readonly #replaced = new WeakSet<PeerIdentity>();
   /** Peers that this node has told of its joining. Undefined unless it has joined since it started. */
   #informed: WeakSet<PeerIdentity> | undefined;
   #isJoining = false;
   #hasContactedOtherNodes = false;
-  /** The peers whose disks the cluster does not know, each with the reason as a sentence. */
+  /** The members that are connected with another disk than the configuration names, each with the reason as a sentence. */
   #strangers: ReadonlyMap<NodeId, string> = new Map();
   #waiting: string | undefined;
   #isLeftOut = false;
@@ -100,13 +103,14 @@ export class ClusterAdmission {
     if (!isStopped()) this.review();
   }
 
-  /** Call when a peer has connected or disconnected, and when the configuration has changed. */
+  /** Call when a peer has connected or disconnected, when the configuration has changed, and when this node becomes the leader. */
   review(): void {
     if (this.#isJoining) return;
     const peers = this.#ports.connectedPeers();
     if (this.identity.clusterId === undefined) return this.#createIfComplete(peers);
     this.#announceJoining(peers);
     this.#admitKnown(peers.filter((peer) => !this.isAdmitted(peer)));
+    this.#reportStrangers(peers);
     // A former member is admitted already. Its messages count only when the configuration names its disk again.
     const configuration = this.#ports.configuration();
     for (const peer of peers) {
@@ -197,27 +201,59 @@ export class ClusterAdmission {
     }
   }
 
-  /** Takes in the peers whose disks the configuration names, and reports the others. */
+  /** Takes in the peers whose disks the configuration names. */
   #admitKnown(peers: readonly PeerIdentity[]): void {
-    const { clusterId = '', created, cluster } = this.identity;
-    const { learners, disks, ...others } = this.#ports.configuration();
-    const members = membersOf({ learners, ...others });
-    const strangers = new Map<NodeId, string>();
+    const { clusterId = '', created } = this.identity;
+    const configuration = this.#ports.configuration();
+    const { learners, disks } = configuration;
     for (const peer of peers) {
       const { id, disk } = peer;
-      if (members.includes(id) && disks?.[id] === disk) {
+      if (membersOf(configuration).includes(id) && disks?.[id] === disk) {
         this.#joined.add(peer);
         this.#ports.admit(id, { clusterId, created: created?.disks[id] === disk ? created : undefined });
       } else if (learners.includes(id) && disks?.[id] === undefined) this.#ports.onFirstDisk(id);
-      else if (members.includes(id)) {
-        const name = JSON.stringify(cluster);
-        const problem = `${id} came back with an empty disk, so it neither votes nor counts in cluster ${name}. Run whitewater member replace ${id} to re-admit it.`;
-        if (!this.#strangers.has(id)) this.#ports.logger.error({ peer: id }, problem);
-        strangers.set(id, problem);
-      }
+    }
+  }
+
+  #reportStrangers(peers: readonly PeerIdentity[]): void {
+    const strangers = new Map<NodeId, string>();
+    for (const peer of peers) {
+      const problem = this.#findProblem(peer);
+      if (problem === undefined) continue;
+      if (problem !== this.#strangers.get(peer.id)) this.#ports.logger.error({ peer: peer.id }, problem);
+      strangers.set(peer.id, problem);
     }
     this.#strangers = strangers;
   }
+
+  /**
+   * A disk that belongs to the cluster, but is not in the configuration, is either replaced or newer than this node's log. Only a
+   * leader can rule out the latter. It keeps its finding when it steps down, because that is when the missing voter matters.
+   */
+  #findProblem(peer: PeerIdentity): string | undefined {
+    const { id, disk } = peer;
+    const { cluster } = this.identity;
+    const configuration = this.#ports.configuration();
+    const named = configuration.disks?.[id];
+    if (!membersOf(configuration).includes(id) || named === disk) {
+      this.#replaced.delete(peer);
+      return undefined;
+    }
+    if (!this.isAdmitted(peer)) {
+      const isFirstDisk = named === undefined && configuration.learners.includes(id);
+      return isFirstDisk ? undefined : describeStranger(id, 'an empty disk', cluster);
+    }
+    if (named !== undefined && this.#ports.isLeader()) this.#replaced.add(peer);
+    return this.#replaced.has(peer) ? describeReplacedDisk(id, cluster) : undefined;
+  }
+}
+
+export function describeReplacedDisk(id: NodeId, cluster: string): string {
+  return describeStranger(id, 'a disk that was replaced', cluster);
+}
+
+function describeStranger(id: NodeId, disk: string, cluster: string): string {
+  return `${id} came back with ${disk}, so it neither votes nor counts in cluster ${JSON.stringify(cluster)}. Run whitewater member replace ${id} to re-admit it.`;
 }
 
 /** All first members compute the same identity. It is random, because the names of their disks are. */

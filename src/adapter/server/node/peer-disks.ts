@@ -4,7 +4,7 @@ import type { DiskId, NodeId } from '../../../core/raft/types.ts';
 import type { PeerIdentity, WriteGap } from '../peers/handshake.ts';
 import { crc32 } from '../../../core/base/crc32.ts';
 import { replaceFile } from '../system/durable-writes.ts';
-import { MAX_WRITE_GAPS } from '../config/limits.ts';
+import { MAX_REMEMBERED_DISKS, MAX_WRITE_GAPS } from '../config/limits.ts';
 
 /** The name of the file in a node's folder. */
 export const PEER_DISKS = 'peer-disks.json';
@@ -15,9 +15,12 @@ const SAVE_INTERVAL_MS = 10_000;
 const writeNumber = v.pipe(v.number(), v.safeInteger(), v.minValue(-1));
 const gapsSchema = v.pipe(v.array(v.pipe(v.tuple([writeNumber, writeNumber]), v.readonly())), v.readonly());
 /** Only the record of the node's own disk has `writeGaps`. */
+const diskSchema = v.object({ disk: v.string(), lastWrite: v.number(), writeGaps: v.exactOptional(gapsSchema) });
+type KnownDisk = v.InferOutput<typeof diskSchema>;
+/** For each node, the disk that was heard of last. `earlier` has its other disks, the latest first. */
 const disksSchema = v.record(
   v.string(),
-  v.object({ disk: v.string(), lastWrite: v.number(), writeGaps: v.exactOptional(gapsSchema) }),
+  v.object({ ...diskSchema.entries, earlier: v.exactOptional(v.array(diskSchema)) }),
 );
 type KnownDisks = v.InferOutput<typeof disksSchema>;
 /** A flipped bit in a write number would stop a healthy peer. `checksum` is the CRC-32 of `disks` as JSON. */
@@ -40,21 +43,24 @@ export type DiskState = Pick<PeerIdentity, 'id' | 'disk' | 'lastWrite' | 'writeG
  *
  * Write numbers are clock times, so a copy soon has a later write than all that it has lost. But the numbers of the lost writes lie in a
  * gap between two of its runs. So each node also remembers its own gaps, and sends them to its peers.
+ *
+ * All of this is known of a disk, and not of a name. A peer can start with an empty or a replaced disk, and then with an older copy.
  */
 export class PeerDisks {
   readonly #path: string;
-  readonly #known: Map<NodeId, KnownDisks[string]>;
-  /** The peers that have an older copy of their disk, each with the reason why they do not count. */
+  /** The disks of each node, the one that was heard of last first. */
+  readonly #known = new Map<NodeId, readonly KnownDisk[]>();
+  /** The peers whose last connection had an older copy of a disk, each with the reason why they do not count. */
   readonly #outdated = new Map<NodeId, string>();
-  /** The start times of the last two processes of each peer. They have no order, because clocks can go back. */
-  readonly #incarnations = new Map<NodeId, readonly number[]>();
+  /** The start times of the last two processes on each disk. They have no order, because clocks can go back. */
+  readonly #incarnations = new WeakMap<KnownDisk, readonly number[]>();
   #saveTimer: NodeJS.Timeout | undefined;
   #isClosed = false;
   #lastSave: Promise<void> = Promise.resolve();
 
   private constructor(path: string, known: KnownDisks) {
     this.#path = path;
-    this.#known = new Map(Object.entries(known));
+    for (const [id, { earlier = [], ...last }] of Object.entries(known)) this.#known.set(id, [last, ...earlier]);
   }
 
   /** A file that is missing or damaged counts as empty. Then the node forgets its gaps, and the last writes of peers until they connect. */
@@ -67,42 +73,52 @@ export class PeerDisks {
     }
   }
 
-  record({ id, disk, incarnation }: PeerIdentity, lastWrite: number): void {
+  /** `memberDisk` is the disk that the configuration names for the peer. Its record never makes room for another. */
+  record({ id, disk, incarnation }: PeerIdentity, lastWrite: number, memberDisk: DiskId | undefined): void {
     // Pings still arrive while the connections close. A later save would write into a folder that another node may own by then.
-    if (this.#isClosed) return;
+    if (this.#isClosed || disk === undefined || !Number.isSafeInteger(lastWrite)) return;
+    const known = this.#find(id, disk) ?? { disk, lastWrite: -1 };
     // The last ping of an earlier process can arrive after the next one has connected.
-    const incarnations = this.#incarnations.get(id) ?? [];
-    if (!incarnations.includes(incarnation)) this.#incarnations.set(id, [...incarnations.slice(-1), incarnation]);
-    if (disk === undefined || !Number.isSafeInteger(lastWrite)) return;
-    const known = this.#known.get(id);
-    if (known?.disk === disk && known.lastWrite >= lastWrite) return;
-    this.#known.set(id, { disk, lastWrite });
+    const incarnations = this.#incarnations.get(known) ?? [];
+    if (!incarnations.includes(incarnation)) this.#incarnations.set(known, [...incarnations.slice(-1), incarnation]);
+    if (lastWrite <= known.lastWrite) return;
+    known.lastWrite = lastWrite;
+    this.#remember(id, known, memberDisk);
     this.#saveTimer ??= setTimeout(() => this.#save(), SAVE_INTERVAL_MS).unref();
+  }
+
+  #find(id: NodeId, disk: DiskId | undefined): KnownDisk | undefined {
+    return this.#known.get(id)?.find((known) => known.disk === disk);
+  }
+
+  #remember(id: NodeId, latest: KnownDisk, memberDisk: DiskId | undefined): void {
+    const others = (this.#known.get(id) ?? []).filter(({ disk }) => disk !== latest.disk);
+    const dropped = others.filter(({ disk }) => disk !== memberDisk).at(-1);
+    const hasRoom = others.length < MAX_REMEMBERED_DISKS;
+    this.#known.set(id, [latest, ...others.filter((known) => hasRoom || known !== dropped)]);
   }
 
   /** The gaps in the writes of the node that owns this file. Gaps after its last write are those of a database that was swapped out. */
   writeGapsOf({ id, disk, lastWrite }: DiskState): readonly WriteGap[] {
-    const known = this.#known.get(id);
-    if (known === undefined || known.disk !== disk) return [];
-    return (known.writeGaps ?? []).filter(([, after]) => after <= lastWrite);
+    return (this.#find(id, disk)?.writeGaps ?? []).filter(([, after]) => after <= lastWrite);
   }
 
   /** Call it when the first write since the start of this node is durable. */
   addWriteGap(id: NodeId, disk: DiskId | undefined, gap: WriteGap): void {
     if (disk === undefined || this.#isClosed) return;
     const writeGaps = [...this.writeGapsOf({ id, disk, lastWrite: gap[0] }), gap].slice(-MAX_WRITE_GAPS);
-    this.#known.set(id, { disk, lastWrite: gap[1], writeGaps });
+    this.#remember(id, { disk, lastWrite: gap[1], writeGaps }, disk);
     this.#save();
   }
 
   /** Returns an error message if the peer has an older copy of its disk. */
   objectTo(peer: DiskState): string | undefined {
     const { id, disk, lastWrite, incarnation } = peer;
-    const known = this.#known.get(id);
+    const known = this.#find(id, disk);
     this.#outdated.delete(id);
+    if (known === undefined) return undefined;
     // If two nodes dial each other at the same time, one request can arrive after news of later writes.
-    if (incarnation !== undefined && this.#incarnations.get(id)?.includes(incarnation)) return undefined;
-    if (known === undefined || known.disk !== disk) return undefined;
+    if (incarnation !== undefined && this.#incarnations.get(known)?.includes(incarnation)) return undefined;
     const hasWrittenSince = this.knowsWriteInGap(peer);
     if (lastWrite >= known.lastWrite && !hasWrittenSince) return undefined;
     const advice = hasWrittenSince
@@ -115,8 +131,8 @@ export class PeerDisks {
 
   /** Returns true if the peer has written to an older copy of its disk. */
   knowsWriteInGap({ id, disk, writeGaps = [] }: DiskState): boolean {
-    const known = this.#known.get(id);
-    return known !== undefined && known.disk === disk && isInGap(known.lastWrite, writeGaps);
+    const known = this.#find(id, disk);
+    return known !== undefined && isInGap(known.lastWrite, writeGaps);
   }
 
   /** The last objection to the peer. */
@@ -133,7 +149,10 @@ export class PeerDisks {
   #save(): void {
     clearTimeout(this.#saveTimer);
     this.#saveTimer = undefined;
-    const disks = Object.fromEntries(this.#known);
+    const disks: KnownDisks = {};
+    for (const [id, [last, ...earlier]] of this.#known) {
+      if (last !== undefined) disks[id] = earlier.length === 0 ? last : { ...last, earlier };
+    }
     const text = `${JSON.stringify({ checksum: checksumOf(disks), disks })}\n`;
     // Without the file the node works, but older copies of disks can pass unnoticed.
     this.#lastSave = this.#lastSave.then(() => replaceFile(this.#path, text)).catch(() => undefined);

@@ -492,6 +492,7 @@ export class Transport {
     this.#options.onLastWrite(peer, peer.lastWrite);
     previous?.terminate('another connection replaced it');
     this.#loggedFailures.delete(peer.id);
+    this.#loggedObjections.delete(peer.id);
     this.#options.logger.info({ peer: peer.id, dialer }, `${this.#options.id} is connected to ${peer.id}.`);
     link.sendFrame(encodeFrame(this.#addressBook()));
     if (peer.addresses !== undefined) this.setAddresses(peer.id, peer.addresses);

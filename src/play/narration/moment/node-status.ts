@@ -113,7 +113,7 @@ function membershipOf(node: NodeView | undefined, id: NodeId, present: Configura
 export function membershipWord(membership: MembershipNow): string | undefined {
   const words: Partial<Record<MembershipNow, string>> = {
     starting: 'starting',
-    'new-disk': 'new disk',
+    'new-disk': 'other disk',
     joining: 'joining',
     removed: 'removed',
     leaving: 'leaving',

@@ -130,7 +130,7 @@ export const logWords: Wordings<
 function tellIgnored({ node, leader }: FactOf<'log-mismatch'>, now: Now): Line {
   const advice = now.origin === 'simulator' ? ` Re-admit it with “replace ${numberOf(node)}”.` : '';
   return {
-    text: `${now.name(leader)} ignores ${now.name(node)}, because ${now.name(node)} has a new disk.${advice}`,
+    text: `${now.name(leader)} ignores ${now.name(node)}, because ${now.name(node)} has another disk.${advice}`,
     why: cite(now, 'other-disk'),
   };
 }

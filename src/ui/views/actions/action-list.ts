@@ -306,7 +306,7 @@ export function membershipActions(view: View, node: NodeId): readonly ActionItem
   const remove = one('Remove from cluster', { type: 'remove', node });
   const configuration = presentConfiguration(view);
   if (hasOtherDisk(view, configuration, node)) {
-    return [...one('Re-admit with its new disk', { type: 'replace', node }), ...remove];
+    return [...one('Re-admit with this disk', { type: 'replace', node }), ...remove];
   }
   switch (membershipIn(configuration, node)) {
     case 'learner':

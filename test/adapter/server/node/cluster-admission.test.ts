@@ -36,6 +36,7 @@ function createNode(
     contact: () => Promise.resolve(),
     isStopped: () => false,
     configuration: () => configuration,
+    isLeader: () => false,
     stop: vi.fn(),
     admit: vi.fn(),
     onJoined: vi.fn(),
@@ -59,6 +60,22 @@ describe('A member of a cluster', () => {
     expect(admit).not.toHaveBeenCalled();
     expect(onFirstDisk).not.toHaveBeenCalled();
     expect(admission.problemOf(peer.id) !== undefined).toBe(hasProblem);
+  });
+
+  it('names a replaced disk only once it leads, and until the configuration names that disk', () => {
+    const state = { isLeader: false, configuration };
+    const { admission } = createNode(founder, [identityOf('n2', { clusterId: 'ours', disk: 'old' })], {
+      isLeader: () => state.isLeader,
+      configuration: () => state.configuration,
+    });
+    const isNamedWith = (change: Partial<typeof state>): boolean => {
+      Object.assign(state, change);
+      admission.review();
+      return admission.problemOf('n2')?.includes('a disk that was replaced') === true;
+    };
+    const readmitted = { ...configuration, disks: { n2: 'old' } };
+    const changes = [{}, { isLeader: true }, { isLeader: false }, { configuration: readmitted }];
+    expect(changes.map(isNamedWith)).toEqual([false, true, true, false]);
   });
 
   it('admits the disks that the configuration names, and gives the first configuration only to a first member', () => {

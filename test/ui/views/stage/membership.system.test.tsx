@@ -132,9 +132,9 @@ describe('The tooltips', () => {
     await control.emptyDisk(lost);
     await control.revive(lost);
     await advanceBy();
-    expect(mark(lost)?.querySelector('desc')?.textContent).toMatch(/, new disk, /);
+    expect(mark(lost)?.querySelector('desc')?.textContent).toMatch(/, other disk, /);
     expect(facts(lost)).toContain('neither votes nor counts');
-    expect(offered(lost)).toEqual(['Re-admit with its new disk', 'Remove from cluster']);
+    expect(offered(lost)).toEqual(['Re-admit with this disk', 'Remove from cluster']);
     await control.replaceNode(lost);
     await advanceBy(10);
     expect(mark(lost)?.getAttribute('data-membership')).toBe('joining');
@@ -171,7 +171,7 @@ describe('The tooltips', () => {
     }
     await advanceBy(20);
     expect(offered(n1)).toContain(
-      `(Re-admit with its new disk) ${n2} and ${n3} lost their disks too, so no majority would be left.`,
+      `(Re-admit with this disk) ${n2} and ${n3} lost their disks too, so no majority would be left.`,
     );
   });
 
