@@ -34,7 +34,7 @@ function needsVoterBehind(
 ): boolean {
   const behind = membersOf(next).filter((id) => status.peer(id)?.needsSnapshot === true);
   if (change.force === true || behind.length === 0) return false;
-  return !rules.hasAnsweringMajority(next, [...silentVoters(status, next, change), ...behind]);
+  return !rules.hasAnsweringMajority(next, [...silentVoters(status, next, change, rules), ...behind]);
 }
 
 /** The leader leaves a joint configuration as soon as that is committed (§6), unless it must wait for `leave-joint`. */
@@ -79,6 +79,7 @@ function statusOf(core: RaftCore): MembershipStatus {
   const { config, configuration, configurationIndex, commitIndex, log, nowUs, role, term, transfer } = core;
   return {
     id: config.id,
+    disk: config.disk,
     isLeader: role === 'leader',
     isTransferring: transfer !== undefined,
     term,

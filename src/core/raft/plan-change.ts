@@ -1,7 +1,15 @@
 import type { Tracer } from './check.ts';
 import type { MembershipChange, MembershipRefusal, MissingMajority } from './membership-change.ts';
 import type { Rules } from './rules.ts';
-import { assertUnreachable, type Configuration, isConfiguration, isJoint, membersOf, type NodeId } from './types.ts';
+import {
+  assertUnreachable,
+  type Configuration,
+  type DiskId,
+  isConfiguration,
+  isJoint,
+  membersOf,
+  type NodeId,
+} from './types.ts';
 
 interface PeerStatus {
   readonly matchIndex: number;
@@ -16,6 +24,7 @@ interface PeerStatus {
 export interface MembershipStatus {
   /** The node itself. */
   readonly id: NodeId;
+  readonly disk: DiskId | undefined;
   readonly isLeader: boolean;
   readonly isTransferring: boolean;
   readonly term: number;
@@ -57,15 +66,34 @@ export function planMembershipChange(
   const promoted = next.voters.filter((id) => configuration.learners.includes(id));
   if (!promoted.every((id) => isCaughtUp(status, id, rules, tracer))) return 'learner-behind';
   if (change.force === true || !status.keepsMajority) return next;
-  const silent = silentVoters(status, next, change);
+  const silent = silentVoters(status, next, change, rules);
   const answers = rules.hasAnsweringMajority(next, silent);
   tracer?.note('majority-answers', { silent, result: answers });
   return answers ? next : 'no-majority-answers';
 }
 
+const NEVER_HEARD: PeerStatus = { matchIndex: 0, silentUs: Infinity };
+
+/**
+ * Returns what the leader knows of a member of `configuration`. Undefined for the leader itself, and for a node that is not a peer yet.
+ *
+ * A replaced disk can lead until its replacement is committed (thesis 4.2.2). The member with its name is then another node, the new disk
+ * (see `isForOtherDisk`). The leader sends nothing to its own name, so that member has acknowledged nothing, and never answers.
+ * A promotion would add a voter that may not run, and the cluster could lose its majority. The next leader promotes it instead.
+ */
+function findProgress(
+  status: MembershipStatus,
+  { disks }: Configuration,
+  id: NodeId,
+  rules: Rules,
+): PeerStatus | undefined {
+  if (id !== status.id) return status.peer(id);
+  return rules.isDiskOfMember(disks?.[id], status.disk) ? undefined : NEVER_HEARD;
+}
+
 function isCaughtUp(status: MembershipStatus, learner: NodeId, rules: Rules, tracer: Tracer | undefined): boolean {
   const { commitIndex, timeoutUs } = status;
-  const peer = status.peer(learner);
+  const peer = findProgress(status, status.configuration, learner, rules);
   if (peer === undefined) return true;
   const { matchIndex, silentUs } = peer;
   const result = peer.isKeepingUp === true || rules.isCaughtUp(matchIndex, commitIndex, silentUs, timeoutUs);
@@ -87,11 +115,13 @@ export function findMissingMajority(
   let silent: readonly NodeId[] = [];
   if (refusal === 'no-majority-answers') {
     configuration = nextConfiguration(status.configuration, change, rules);
-    if (typeof configuration !== 'string') silent = silentVoters(status, configuration, change);
+    if (typeof configuration !== 'string') silent = silentVoters(status, configuration, change, rules);
   } else if (refusal === 'in-joint' || refusal === 'change-pending') {
     ({ configuration } = status);
     // New members get some time for their first answer.
-    silent = membersOf(configuration).filter((id) => (status.peer(id)?.silentUs ?? 0) >= status.timeoutUs);
+    silent = membersOf(configuration).filter(
+      (id) => (findProgress(status, status.configuration, id, rules)?.silentUs ?? 0) >= status.timeoutUs,
+    );
   }
   if (typeof configuration === 'string') return undefined;
   const { voters, outgoing } = configuration;
@@ -103,14 +133,15 @@ export function findMissingMajority(
 
 /** The voters of a configuration that have not answered this leader within the election timeout. */
 export function silentVoters(
-  { id: self, peer, timeoutUs }: Pick<MembershipStatus, 'id' | 'peer' | 'timeoutUs'>,
-  { voters, outgoing }: Configuration,
-  { reachable = [] }: Pick<MembershipChange, 'reachable'> = {},
+  status: MembershipStatus,
+  configuration: Configuration,
+  { reachable = [] }: MembershipChange,
+  rules: Rules,
 ): readonly NodeId[] {
-  return [...new Set([...voters, ...outgoing])].filter((id) => {
-    if (id === self) return false;
-    const known = peer(id);
-    return known === undefined ? !reachable.includes(id) : known.matchIndex === 0 || known.silentUs >= timeoutUs;
+  return [...new Set([...configuration.voters, ...configuration.outgoing])].filter((id) => {
+    const known = findProgress(status, configuration, id, rules);
+    if (known === undefined) return id !== status.id && !reachable.includes(id);
+    return known.matchIndex === 0 || known.silentUs >= status.timeoutUs;
   });
 }
 

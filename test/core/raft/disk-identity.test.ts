@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { configurationOf, type DiskId } from '../../../src/core/raft/types.ts';
+import type { MembershipChange } from '../../../src/core/raft/membership-change.ts';
+import { type Configuration, configurationOf, type DiskId } from '../../../src/core/raft/types.ts';
 import type { Message, ReadIndex } from '../../../src/core/raft/message.ts';
 import {
   appendEntries,
@@ -148,6 +149,42 @@ describe('the leader takes in a node again with its new disk', () => {
   test('but not if it has its old disk', () => {
     const { effects } = leader().turn({ type: 'change-membership', change: { type: 'replace', node: 'n3' } });
     expect(effects).toContainEqual(expect.objectContaining({ type: 'membership-refused', reason: 'nothing-changes' }));
+  });
+});
+
+describe('a leader that runs from a replaced disk', () => {
+  const disks = { n1: 'new' };
+  const commit = (from: string) => ({ type: 'message', from, disk: undefined, message: success(2, 3) }) as const;
+
+  /** n1 leads term 2 with an uncommitted entry that ends its vote. The turn that commits the entry also has `change`. */
+  function commitWith(entry: Partial<Configuration>, change?: MembershipChange): OneNode {
+    const log = [...logOf(1), configurationEntry(2, 1, { voters: ['n2', 'n3'], ...entry })];
+    const one = new OneNode({ log, term: 1, config: { keepsMajority: true } }).turn({ type: 'time-out-now' }).flush();
+    for (const from of ['n2', 'n3']) one.receive(from, { type: 'request-vote-reply', term: 2, granted: true });
+    one.flush().turn(commit('n2'), commit('n3'), ...(change ? [{ type: 'change-membership', change } as const] : []));
+    expect(one.node.commitIndex).toBe(3);
+    return one;
+  }
+
+  test('does not promote its new disk, and steps down', () => {
+    const { node } = commitWith({ learners: ['n1'], joining: ['n1'], disks });
+    expect([node.configuration.voters, node.role]).toEqual([['n2', 'n3'], 'follower']);
+  });
+
+  test('refuses to promote its new disk, but promotes its own', () => {
+    const change = { type: 'promote', node: 'n1' } as const;
+    expect(commitWith({ learners: ['n1'], disks }, change).all('membership-refused')).toMatchObject([
+      { reason: 'learner-behind' },
+    ]);
+    expect(commitWith({ learners: ['n1'] }, change).node.configuration.voters).toContain('n1');
+  });
+
+  test('does not count its new disk as a voter that answers', () => {
+    const change = { type: 'set-voters', voters: ['n1', 'n2'], autoLeave: true, reachable: ['n1', 'n2'] } as const;
+    expect(commitWith({}, { ...change, disks }).all('membership-refused')).toMatchObject([
+      { reason: 'no-majority-answers', missing: { silent: ['n1'] } },
+    ]);
+    expect(commitWith({}, change).node.configuration.voters).toEqual(['n1', 'n2']);
   });
 });
 

@@ -71,6 +71,7 @@ function membershipStatus(node: NodeView, view: View, { force }: MembershipChang
   };
   return {
     id: node.id,
+    disk: node.diskId,
     isLeader: node.role === 'leader',
     isTransferring: node.transferTo !== undefined,
     term: node.term,
