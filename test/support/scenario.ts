@@ -8,7 +8,7 @@ import {
 } from '../../src/core/timeline/describe/describe.ts';
 import type { TimelineEvent } from '../../src/core/timeline/events/event.ts';
 import { fold, initialView } from '../../src/core/timeline/view/fold.ts';
-import { defaultRunConfig, type RunConfig } from '../../src/core/timeline/run/run.ts';
+import { defaultRunConfig, type Run, type RunConfig } from '../../src/core/timeline/run/run.ts';
 import { configSchema } from '../../src/core/timeline/run/run-schema.ts';
 import type { NodeView, View } from '../../src/core/timeline/view/view.ts';
 import { type PlayedScenario, ScenarioPlayer } from '../../src/learn/stories/scenario-player.ts';
@@ -61,6 +61,21 @@ export function playScenario(scenario: Scenario): PlayedScenario {
   }
   const played = play.outcome();
   return { ...played, events: recordRun(played.run) };
+}
+
+/** Plays a scenario up to `by-hand off`. Each key of `changes` is a line of the scenario, and its value has the lines that replace it. */
+export function playUntilTimersStart(
+  name: string,
+  changes: Readonly<Record<string, readonly string[]>> = {},
+  config: Partial<RunConfig> = {},
+): Run {
+  const scenario = scenarioFiles().find((file) => file.name === name)?.scenario;
+  if (scenario === undefined) throw new Error(`The scenario ${name} is missing.`);
+  const lines = scenario.steps.slice(0, scenario.steps.indexOf('by-hand off') + 1);
+  const unknown = Object.keys(changes).find((line) => !lines.includes(line));
+  if (unknown !== undefined) throw new Error(`The scenario has no line “${unknown}”.`);
+  const steps = lines.flatMap((line) => changes[line] ?? line);
+  return playScenario({ ...scenario, config: { ...scenario.config, ...config }, steps }).run;
 }
 
 /** The last events, which show why a condition does not become true. */

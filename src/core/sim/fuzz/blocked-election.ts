@@ -23,7 +23,8 @@ export function endsWithBlockedElection({ nodes }: Simulator, config: RunConfig)
  * (docs/internals/decisions/membership-on-append.md), so the fuzzer expects no progress. All of this must be true:
  *
  * 1. No node leads.
- * 2. A candidate has the promotion of a learner in its log, and would win with the vote of that learner.
+ * 2. A candidate has the promotion of a learner in its log, and would win with the vote of that learner. A joint change can
+ *    promote several.
  * 3. The learner has the configuration before that promotion, so it never starts an election (thesis 4.2.1).
  * 4. A voter of that configuration is down.
  * 5. No node that can start an election gets a quorum, because too many voters have a newer log (§5.4.1). With 2, the learner is one of them.
@@ -35,26 +36,35 @@ export function endsWithBlockedElection({ nodes }: Simulator, config: RunConfig)
  */
 export function isElectionBlockedByLearner(running: readonly Elector[], first: Configuration): boolean {
   if (running.some(({ role }) => role === 'leader')) return false;
-  if (running.some((node) => canCampaign(node, first) && canWin(node, running))) return false;
-  return running.some((learner) => {
-    const { configuration } = learner;
-    const isVoterDown = configuration.voters.some((id) => findMember(configuration, id, running) === undefined);
-    return isVoterDown && running.some((node) => hasPromoted(node, learner) && canWin(node, running, learner));
+  if (canSomeNodeWin(running, first)) return false;
+  const isVoterDown = ({ configuration }: Elector): boolean =>
+    configuration.voters.some((id) => findMember(configuration, id, running) === undefined);
+  return running.some((candidate) => {
+    const learners = running.filter((learner) => hasPromoted(candidate, learner) && isVoterDown(learner));
+    return learners.length > 0 && canWin(candidate, running, learners);
   });
 }
 
-/** Returns true if the candidate's configuration is the learner's, with the learner as one more voter. */
+/**
+ * Returns true if a running node can start an election, and the logs allow a quorum to vote for it. A node that believes that it was
+ * removed counts too: if its removal is really committed, the logs deny it a quorum (§5.4).
+ */
+export function canSomeNodeWin(running: readonly Elector[], first: Configuration): boolean {
+  return running.some((node) => canCampaign(node, first) && canWin(node, running));
+}
+
+/** Returns true if the candidate's configuration follows the learner's and gives it a vote: as one more voter, or in a joint change. */
 function hasPromoted(candidate: Elector, learner: Elector): boolean {
   const [before, after] = [learner.configuration, candidate.configuration];
-  const voters = [...before.voters, learner.id];
+  const kept = isJoint(after) ? after.outgoing : after.voters.filter((id) => id !== learner.id);
   return (
     !isJoint(before) &&
-    !isJoint(after) &&
     before.learners.includes(learner.id) &&
+    after.voters.includes(learner.id) &&
     before.voters.includes(candidate.id) &&
     candidate.configurationIndex > learner.configurationIndex &&
-    after.voters.length === voters.length &&
-    voters.every((id) => after.voters.includes(id))
+    kept.length === before.voters.length &&
+    kept.every((id) => before.voters.includes(id))
   );
 }
 
@@ -74,13 +84,17 @@ function findPreviousConfiguration({ log, snapshot, configurationIndex }: Electo
   return snapshot?.configuration;
 }
 
-/** Returns true if the logs allow a quorum to vote for the candidate. `supporter` counts whatever its log holds. */
-function canWin({ configuration, log }: Elector, running: readonly Elector[], supporter?: Elector): boolean {
+/** Returns true if the logs allow a quorum to vote for the candidate. `supporters` count whatever their logs hold. */
+function canWin(
+  { configuration, log }: Elector,
+  running: readonly Elector[],
+  supporters: readonly Elector[] = [],
+): boolean {
   const isGranted = (id: NodeId): boolean => {
     const voter = findMember(configuration, id, running);
     if (voter === undefined) return false;
     const { lastTerm, lastIndex } = voter.log;
-    return voter === supporter || defaultRules.isUpToDate(log.lastTerm, log.lastIndex, lastTerm, lastIndex);
+    return supporters.includes(voter) || defaultRules.isUpToDate(log.lastTerm, log.lastIndex, lastTerm, lastIndex);
   };
   const hasMajority = (ids: readonly NodeId[]): boolean => ids.filter(isGranted).length >= majorityOf(ids.length);
   return hasMajority(configuration.voters) && (!isJoint(configuration) || hasMajority(configuration.outgoing));

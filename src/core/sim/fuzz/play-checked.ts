@@ -8,7 +8,14 @@ import type { Run } from '../../timeline/run/run.ts';
 import { Simulator } from '../simulator.ts';
 import { endsWithBlockedElection } from './blocked-election.ts';
 import { goalOf, ProgressChecker } from './progress.ts';
-import { canBeDisrupted, findWork, hasWorkingMajority, mustFinishWork } from './unfinished-work.ts';
+import {
+  canBeDisrupted,
+  findAbandonedMajority,
+  findWork,
+  keepsVoters,
+  lacksMajority,
+  mustFinishWork,
+} from './unfinished-work.ts';
 import type { Action } from '../../timeline/run/action.ts';
 
 /** The events are checked after each step of this many virtual microseconds. */
@@ -54,6 +61,8 @@ export class CheckedPlay {
   readonly #clientEvents: { readonly event: TimelineEvent; readonly events: number }[] = [];
   readonly #progress: ProgressChecker | undefined;
   readonly #faults: FaultCounts = {};
+  /** The terms whose leaders were elected after the last action that could change the running voters. */
+  readonly #undisturbedTerms = new Set<number>();
   #events = 0;
   #failure: Failure | undefined;
   #wrongReason: (WrongReason & { readonly atUs: number }) | undefined;
@@ -114,7 +123,10 @@ export class CheckedPlay {
     while (simulator.nowUs < untilUs) {
       this.advanceTo(Math.min(untilUs, simulator.nowUs + STEP_US));
       if (this.isDone) return;
-      if (!hasWorkingMajority(simulator)) return add(this.#faults, 'ends without a majority', 1);
+      const abandoned = findAbandonedMajority(simulator, this.#undisturbedTerms);
+      if (abandoned !== undefined)
+        return this.#failWork(`Although no node has failed since its election, ${abandoned}.`);
+      if (lacksMajority(simulator, config)) return add(this.#faults, 'ends without a majority', 1);
       const work = findWork(simulator, config);
       if (work.type === 'finished') return add(this.#faults, 'ends with all work finished', 1);
       if (work.type === 'needs-write') return add(this.#faults, 'ends with a leader without a no-op', 1);
@@ -125,8 +137,12 @@ export class CheckedPlay {
       return add(this.#faults, 'ends with a removed node that deposes leaders', 1);
     }
     if (endsWithBlockedElection(simulator, config)) return add(this.#faults, BLOCKED_ELECTION, 1);
-    const description = `${boundMs} ms after the cluster has healed, ${clause}.`;
-    this.#failure = { kind: 'progress', name: 'unfinished-work', description, atUs: untilUs, events: this.#events };
+    this.#failWork(`${boundMs} ms after the cluster has healed, ${clause}.`);
+  }
+
+  #failWork(description: string): void {
+    const atUs = this.simulator.nowUs;
+    this.#failure = { kind: 'progress', name: 'unfinished-work', description, atUs, events: this.#events };
   }
 
   #guard(work: () => void): void {
@@ -153,6 +169,8 @@ export class CheckedPlay {
       this.#onEvent?.(timed);
       const { event, atUs } = timed;
       countEvent(this.#faults, event);
+      if (event.type === 'became-leader') this.#undisturbedTerms.add(event.term);
+      else if (event.type === 'action' && !keepsVoters(event.action)) this.#undisturbedTerms.clear();
       this.#progress?.see(timed);
       if (event.type === 'request-submitted' || event.type === 'request-ended') {
         this.#clientEvents.push({ event: timed, events: this.#events });

@@ -1,9 +1,11 @@
 import { majorityOf } from '../../base/majority.ts';
 import type { RaftNode } from '../../raft/raft-node.ts';
-import { type Configuration, isJoint, membersOf, type NodeId } from '../../raft/types.ts';
+import { type Configuration, configurationOf, isJoint, membersOf, type NodeId } from '../../raft/types.ts';
+import type { Action } from '../../timeline/run/action.ts';
 import type { Run } from '../../timeline/run/run.ts';
-import type { World } from '../../timeline/run/world.ts';
+import { nodeIds, type World } from '../../timeline/run/world.ts';
 import type { Simulator } from '../simulator.ts';
+import { canSomeNodeWin } from './blocked-election.ts';
 import { canRenewLeases, progressBoundMs } from './progress.ts';
 
 // A new request makes a leader send and count again, so it can hide work that the leader has forgotten. Therefore some runs end without
@@ -28,15 +30,45 @@ export function mustFinishWork({ config, actions, untilUs }: Run, world: World):
   );
 }
 
-/** Returns true if each running node knows a configuration of which a quorum runs, with the disks that it names. */
-export function hasWorkingMajority(simulator: Simulator): boolean {
-  const configurations = [...simulator.nodes.values()].map(({ core }) => core.configuration);
-  const known = configurations.filter(({ voters }) => voters.length > 0);
-  const hasQuorum = (configuration: Configuration): boolean =>
-    [configuration.voters, configuration.outgoing].every(
-      (set) => set.length === 0 || listWorking(simulator, configuration, set).length >= majorityOf(set.length),
-    );
-  return known.length > 0 && known.every(hasQuorum);
+/**
+ * Returns true if stopped nodes and lost disks explain why the cluster has no working leader: the configuration of a running node lacks
+ * a running quorum, and no other node could win either. One such configuration alone explains nothing, because the next leader may
+ * overwrite it. If each configuration has a running quorum and still no node can win, the logs block the election, which is a failure.
+ */
+export function lacksMajority(simulator: Simulator, config: Run['config']): boolean {
+  const running = [...simulator.nodes.values()].map(({ core }) => core);
+  const known = running.map(({ configuration }) => configuration).filter(({ voters }) => voters.length > 0);
+  if (known.length > 0 && known.every((configuration) => hasRunningQuorum(simulator, configuration))) return false;
+  return !canSomeNodeWin(running, configurationOf(nodeIds(config.nodes)));
+}
+
+/** Returns true if the action stops no node, changes no disk, and asks for no change of members. */
+export function keepsVoters({ type }: Action): boolean {
+  return ['deliver', 'drop-waiting', 'time-out-now', 'heartbeat', 'set-elections', 'set-by-hand'].includes(type);
+}
+
+/**
+ * Returns a clause if a leader has given up the majority by itself. `terms` are those whose leaders were elected after the last action
+ * for which {@link keepsVoters} is false.
+ *
+ * Such a leader has acknowledgements only from disks that still run. It changes the members only after a quorum has acknowledged an entry
+ * of its term. It then leaves a joint configuration, or promotes a learner that has answered. Both keep a running quorum. An earlier
+ * leader can be wrong without a bug, because a learner can stop after its last answer.
+ */
+export function findAbandonedMajority(simulator: Simulator, terms: ReadonlySet<number>): string | undefined {
+  for (const { core } of simulator.nodes.values()) {
+    const { configuration, configurationIndex: index, log } = core;
+    const term = log.entryAt(index)?.term;
+    if (term === undefined || !terms.has(term) || hasRunningQuorum(simulator, configuration)) continue;
+    return `the leader of term ${term} has appended a configuration without a running majority as entry ${index}`;
+  }
+  return undefined;
+}
+
+function hasRunningQuorum(simulator: Simulator, configuration: Configuration): boolean {
+  return [configuration.voters, configuration.outgoing].every(
+    (set) => set.length === 0 || listWorking(simulator, configuration, set).length >= majorityOf(set.length),
+  );
 }
 
 /** Without leader stickiness, a removed node that does not know of its removal can depose each leader (thesis 4.2.3). */
@@ -63,6 +95,7 @@ export function findWork(simulator: Simulator, { noOp }: Run['config']): Work {
   const [leader] = leaders.sort((one, other) => other.term - one.term);
   if (leader === undefined) return open('no node leads');
   const { id, term, configuration, log, commitIndex } = leader;
+  if (!hasRunningQuorum(simulator, configuration)) return open(`${id} leads without a running majority`);
   const members = listWorking(simulator, configuration, membersOf(configuration));
   const stranger = members.find((member) => member.leader !== id || member.term !== term);
   if (stranger !== undefined) return open(`${stranger.id} does not follow ${id}`);

@@ -6,8 +6,11 @@ import { type Played, playChecked } from '../../../../src/core/sim/fuzz/play-che
 import { progressBoundMs, requestProgress } from '../../../../src/core/sim/fuzz/progress.ts';
 import type { Run } from '../../../../src/core/timeline/run/run.ts';
 import { playBlockedElection } from '../../../support/blocked-election.ts';
+import { playUntilTimersStart } from '../../../support/scenario.ts';
 
 const EXCEPTION = 'ends with a learner that blocks elections';
+
+const playJointPromotion = (): Run => playUntilTimersStart('membership-joint-blocks-election');
 
 function awaitWork(run: Run): Played {
   return playChecked({ ...run, untilUs: run.untilUs + 1_000 * progressBoundMs(run.config) });
@@ -26,6 +29,11 @@ describe.each([
 ])('The check of %s', (name, judge, description) => {
   it('counts a learner that blocks elections as an exception', () => {
     const { failure, faults } = judge(playBlockedElection());
+    expect([failure, faults[EXCEPTION], faults['leaders elected']]).toEqual([undefined, 1, 2]);
+  });
+
+  it('counts the same exception after a joint change that promotes the learner', () => {
+    const { failure, faults } = judge(playJointPromotion());
     expect([failure, faults[EXCEPTION], faults['leaders elected']]).toEqual([undefined, 1, 2]);
   });
 
@@ -77,16 +85,30 @@ describe('The exception for a learner that blocks elections', () => {
   const n1 = electorOf('n1', 1, added, promoted);
   const n3 = electorOf('n3', 1, added);
   const n4 = electorOf('n4', 1, added, 2);
+  const jointWith = (...voters: readonly NodeId[]): Configuration => ({
+    ...configurationOf(voters),
+    outgoing: first.voters,
+  });
+  const twoAdded: Configuration = { ...first, learners: ['n4', 'n5'] };
 
   it.each([
     ['the other voter knows the learner', [n1, n3, n4]],
     ['the other voter does not know the learner', [n1, electorOf('n3', 1), n4]],
     ['the missing voter runs with an empty disk', [n1, { ...electorOf('n2'), disk: 'new' }, n3, n4]],
+    ['a joint change promotes the learner', [electorOf('n1', 1, added, jointWith('n1', 'n2', 'n4')), n3, n4]],
+    [
+      'a joint change promotes two learners, and needs both',
+      [
+        electorOf('n1', 1, twoAdded, jointWith('n2', 'n4', 'n5')),
+        n3,
+        electorOf('n4', 1, twoAdded, 2),
+        electorOf('n5', 1, twoAdded, 2),
+      ],
+    ],
   ])('applies if %s', (_, running) => {
     expect(isElectionBlockedByLearner(running, first)).toBe(true);
   });
 
-  const joint: Configuration = { ...promoted, outgoing: first.voters };
   const withoutN2 = configurationOf(['n1', 'n3', 'n4', 'n5']);
   const demoted = [promoted, added, 2];
 
@@ -95,7 +117,12 @@ describe('The exception for a learner that blocks elections', () => {
     ['the vote of the learner would not be enough', [n1, n4]],
     ['the learner has another disk than the promotion names', [n1, n3, { ...n4, disk: 'new' }]],
     ['the node with the best log is not a learner', [n1, n3, electorOf('n4', 1, first, 2)]],
-    ['the change is joint', [electorOf('n1', 1, added, joint), n3, n4]],
+    ['a joint change does not promote the learner', [electorOf('n1', 1, added, jointWith('n1', 'n2')), n3, n4]],
+    ['a joint change has no running majority', [electorOf('n1', 1, added, jointWith('n2', 'n4')), n3, n4]],
+    [
+      'a joint change starts from other voters',
+      [electorOf('n1', 1, added, { ...promoted, outgoing: ['n1', 'n3'] }), n3, n4],
+    ],
     ['the change replaces a voter too', [electorOf('n1', 1, added, withoutN2), n3, n4]],
     [
       'the learner was demoted later',

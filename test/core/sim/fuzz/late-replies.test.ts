@@ -1,12 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { playLateReplies } from '../../../../src/core/sim/fuzz/late-replies.ts';
-import { addCounts, type FaultCounts, playChecked } from '../../../../src/core/sim/fuzz/play-checked.ts';
+import { addCounts, type FaultCounts, type Played, playChecked } from '../../../../src/core/sim/fuzz/play-checked.ts';
+import { progressBoundMs } from '../../../../src/core/sim/fuzz/progress.ts';
 import { playRun } from '../../../../src/core/sim/simulator.ts';
 import { formatRun, parseRun } from '../../../../src/core/timeline/input/run-file.ts';
 import type { Action } from '../../../../src/core/timeline/run/action.ts';
 import { defaultRunConfig, type Run } from '../../../../src/core/timeline/run/run.ts';
 import { readSavedRun } from '../../../support/saved-run.ts';
 import { listSeeds } from '../../../support/scale.ts';
+import { playUntilTimersStart } from '../../../support/scenario.ts';
 
 describe('A saved run that met a bug takes the corrected course', () => {
   it.each([
@@ -59,5 +61,21 @@ describe('A run that ends by starting the timers', () => {
   it('is not judged without a majority', () => {
     const { failure, faults } = play({ type: 'kill', node: 'n2' }, { type: 'kill', node: 'n3' });
     expect([failure, faults['ends without a majority']]).toEqual([undefined, 1]);
+  });
+
+  function judge(...scenario: Parameters<typeof playUntilTimersStart>): Played {
+    const run = playUntilTimersStart(...scenario);
+    return playChecked({ ...run, untilUs: run.untilUs + 1_000 * progressBoundMs(run.config) });
+  }
+
+  it.each(['membership-old-disk-leads', 'membership-uncommitted-removal'])('finishes its work in %s', (name) => {
+    const { failure, faults } = judge(name);
+    expect([failure, faults['ends with all work finished']]).toEqual([undefined, 1]);
+  });
+
+  // A paused node counts as running, so it acts like a node with a bug that keeps it silent.
+  it('fails if a node could win, although the configuration of another has no majority', () => {
+    const { failure } = judge('membership-uncommitted-removal', { 'revive 1': ['revive 1', 'pause 3'] });
+    expect(failure?.description).toMatch(/no node leads\.$/);
   });
 });
