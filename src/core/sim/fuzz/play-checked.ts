@@ -124,8 +124,7 @@ export class CheckedPlay {
       this.advanceTo(Math.min(untilUs, simulator.nowUs + STEP_US));
       if (this.isDone) return;
       const abandoned = findAbandonedMajority(simulator, this.#undisturbedTerms);
-      if (abandoned !== undefined)
-        return this.#failWork(`Although no node has failed since its election, ${abandoned}.`);
+      if (abandoned !== undefined) return this.#failWork(`Without a new fault, ${abandoned}.`);
       if (lacksMajority(simulator, config)) return add(this.#faults, 'ends without a majority', 1);
       const work = findWork(simulator, config);
       if (work.type === 'finished') return add(this.#faults, 'ends with all work finished', 1);
