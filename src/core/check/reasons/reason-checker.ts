@@ -175,7 +175,11 @@ class NodeLife {
       if (input.type === 'read') this.#reads.set(input.readId, { arrivalTurn: turn, commitIndex });
     }
     const own = received.filter((input) => !this.#isForOtherDisk(input));
-    for (const input of own) if (this.#isFromMember(input)) this.#receive(nowUs, input, input === inputs[0]);
+    for (const input of own) {
+      // The entries that make the leader a known member can arrive earlier in the same turn as its read index.
+      const isFromNewMember = input.message.type === 'read-index-reply' && this.#isFromMember(input, configuration);
+      if (isFromNewMember || this.#isFromMember(input)) this.#receive(nowUs, input, input === inputs[0]);
+    }
     this.#seen.addressees.addTurn(this.#node, received, effects);
     this.#checkVotes(own);
     const unanswered = [...received];

@@ -60,3 +60,10 @@ describe('A node whose broken rule makes an invalid write', () => {
     expect(playRun(run)[(failure?.events ?? 0) - 1]?.event).toMatchObject({ action: { type: 'crash', reason } });
   });
 });
+
+it('A new learner may use a read index that arrives in the same turn as its first configuration', () => {
+  const run = readSavedRun('read-index-with-first-entries');
+  const ready = playRun(run).filter(({ actor, event }) => actor === 'n2' && event.type === 'reads-ready');
+  expect(ready).toMatchObject([{ event: { via: 'follower' } }]);
+  expect(playChecked(run).failure).toBeUndefined();
+});
