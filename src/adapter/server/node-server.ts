@@ -22,7 +22,6 @@ import { readSharedSecret } from './system/shared-secret.ts';
 import { MAX_DRAIN_MS, RESERVED_FILES } from './config/limits.ts';
 import { AttachServer } from './api/attach-server.ts';
 import { CertificateRenewal } from './certificate-renewal.ts';
-import { watchReplacement } from './replacement-watch.ts';
 import type { TlsCredentials } from './config/tls-files.ts';
 import { formatHostPort, type HostPort } from './config/addresses.ts';
 import { isError } from '../../core/base/errors.ts';
@@ -51,7 +50,6 @@ export class NodeServer {
   readonly api: ApiServer;
   readonly #clientSockets: ClientSockets;
   readonly #attachServer: AttachServer;
-  readonly #endReplacementWatch: () => void;
   /** Undefined without TLS. */
   readonly #renewal: CertificateRenewal | undefined;
 
@@ -67,7 +65,6 @@ export class NodeServer {
     this.#clientSockets = clientSockets;
     this.#attachServer = attachServer;
     const { config, id, tls, logger } = options;
-    this.#endReplacementWatch = watchReplacement(node, { token: config.token, tls });
     if (tls === undefined) return;
     if (requestsCertificates(config)) {
       const risk = `${id} asks callers for certificates, and a stranger's certificate can keep it busy for seconds.`;
@@ -143,7 +140,6 @@ export class NodeServer {
   /** Transfers leadership if the node has it, then stops. Rejects if the last write fails, but still frees the port. */
   async close(): Promise<void> {
     this.#renewal?.close();
-    this.#endReplacementWatch();
     try {
       await this.api.drain(`${this.node.id} is stopping.`, MAX_DRAIN_MS);
       await this.node.close();

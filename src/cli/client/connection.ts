@@ -388,7 +388,10 @@ const statusSchema = v.object({
   keys: v.number(),
   waiting: v.optional(v.string()),
   removed: v.optional(v.string()),
-  replaced: v.optional(v.string()),
+  cluster: v.optional(v.string()),
+  disk: v.optional(v.string()),
+  configurationIndex: v.optional(v.number()),
+  configuration: v.optional(v.looseObject({ disks: v.optional(v.record(v.string(), v.string())) })),
   timingWarnings: v.optional(v.array(v.string())),
   peers: v.array(
     v.object({

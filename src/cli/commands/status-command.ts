@@ -15,6 +15,7 @@ import { fetchMemberStatus, stateOf, STATUS_TIMEOUT_MS } from '../client/member-
 import { type AddCommand, printResult, type Terminal } from '../terminal/terminal.ts';
 import type { NodeId } from '../../core/raft/types.ts';
 import type { HttpClient } from '../../adapter/server/net/http-client.ts';
+import { describeReplacedDisk } from '../../adapter/server/node/disk-problems.ts';
 import { formatTable } from '../../core/base/table.ts';
 
 const statusJson =
@@ -90,6 +91,7 @@ async function printMemberStates(client: HttpClient, flags: ConnectionFlags, ter
     .map(({ node }) => node);
   const isLeaderNeeded =
     leader === null && !isMajorityLost && silent.length === 0 && voters.some(({ node }) => problems.has(node));
+  const uncounted = voters.filter(({ node }) => problems.has(node) && !silent.includes(node)).length;
   const refusal = client.hasToken ? 'refuses the token. Check the token in its cluster.yml' : 'requires a token';
   const refusals = members
     .filter((_member, at) => answers[at]?.role === 'unauthorized')
@@ -104,17 +106,21 @@ async function printMemberStates(client: HttpClient, flags: ConnectionFlags, ter
     ...duplicates,
     ...problems.values(),
     ...(isLeaderNeeded ? [LEADER_NEEDED] : []),
-    ...(isMajorityLost ? [MAJORITY_LOST] : describeSilentMajority(voters.length, silent)),
+    ...(isMajorityLost ? [MAJORITY_LOST] : describeSilentMajority(voters.length, silent, uncounted)),
   ];
   const text = [formatTable([header, ...rows]), ...sentences.map((sentence) => `${sentence}\n`)].join('');
   printResult(terminal, flags, { term, leader, nodes }, text);
 }
 
-function describeSilentMajority(voters: number, silent: readonly NodeId[]): readonly string[] {
-  const missing = majorityOf(voters) - (voters - silent.length);
+/** `uncounted` voters answer, but do not count. */
+function describeSilentMajority(voters: number, silent: readonly NodeId[], uncounted: number): readonly string[] {
+  const missing = majorityOf(voters) - (voters - silent.length - uncounted);
   if (missing <= 0 || silent.length === 0) return [];
+  const needed = `${missing < silent.length ? `${missing} of ` : ''}${listed(silent)}`;
   return [
-    `No majority of the voters answers this command. If they are down, ${missing < silent.length ? `${missing} of ` : ''}${listed(silent)} must return.`,
+    uncounted === 0
+      ? `No majority of the voters answers this command. If they are down, ${needed} must return.`
+      : `The voters that answer this command and count are no majority. If the others are down, ${needed} must return before a leader can re-admit a node.`,
   ];
 }
 
@@ -127,12 +133,26 @@ function roleOf({ role }: NodeState, membership: string): string {
 function findProblems(states: readonly (NodeState | undefined)[]): ReadonlyMap<NodeId, string> {
   const problems = new Map<NodeId, string>();
   const running = states.filter((state) => state !== undefined);
-  for (const { id, waiting, removed, replaced } of running) {
-    const problem = replaced ?? removed ?? waiting;
+  for (const { id, waiting, removed } of running) {
+    const problem = removed ?? waiting;
     if (problem !== undefined) problems.set(id, problem);
   }
+  for (const { id, cluster = '' } of listReplaced(running)) problems.set(id, describeReplacedDisk(id, cluster));
   for (const { peers } of running) {
     for (const { id, problem } of peers) if (problem !== undefined) problems.set(id, problem);
   }
   return problems;
+}
+
+/** A leader reports replaced disks itself. Without one, they are those that a later configuration than their own does not name. */
+function listReplaced(running: readonly NodeState[]): readonly NodeState[] {
+  if (running.some(({ role }) => role === 'leader')) return [];
+  const indexOf = ({ configurationIndex = 0 }: NodeState): number => configurationIndex;
+  const [latest] = [...running].sort((one, other) => indexOf(other) - indexOf(one));
+  if (latest?.clusterId === undefined) return [];
+  return running.filter((state) => {
+    const named = latest.configuration?.disks?.[state.id];
+    const isOtherDisk = named !== undefined && named !== state.disk;
+    return isOtherDisk && state.clusterId === latest.clusterId && indexOf(state) < indexOf(latest);
+  });
 }

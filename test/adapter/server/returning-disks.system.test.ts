@@ -5,6 +5,7 @@ import { pino } from 'pino';
 import { expect, it, onTestFinished } from 'vitest';
 import { parseConfig } from '../../../src/adapter/server/config/read-config.ts';
 import { NodeServer } from '../../../src/adapter/server/node-server.ts';
+import { runClient } from '../../cli/run-in-process.ts';
 import { eventually } from '../../support/eventually.ts';
 import { reservePorts } from '../../support/free-ports.ts';
 
@@ -91,6 +92,13 @@ async function startCluster() {
     await expectCounted();
   };
 
+  const printStatus = async () => {
+    const { out } = await runClient(['status', '--url', `http://${addressOf('n2')}`], {
+      WHITEWATER_TOKEN: settings.token,
+    });
+    return out;
+  };
+
   await expectCounted();
   await shelve('replaced');
   await startWith('empty');
@@ -99,7 +107,7 @@ async function startCluster() {
   await startWith('older copy');
   await expectCounted();
   await shelve('own');
-  return { leader, servers, logs, start, stop, send, until, expectCounted, shelve, startWith, replace };
+  return { leader, servers, logs, start, stop, send, until, expectCounted, shelve, startWith, replace, printStatus };
 }
 
 const findings = {
@@ -111,7 +119,8 @@ const findings = {
 it.each(disks.flatMap((first) => disks.map((second) => [first, second])))(
   'a follower that returns with its %s disk and then its %s disk catches up, or is named with advice that works',
   async (first, second) => {
-    const { leader, servers, logs, send, until, expectCounted, shelve, startWith, replace } = await startCluster();
+    const { leader, servers, logs, send, until, expectCounted, shelve, startWith, replace, printStatus } =
+      await startCluster();
     const bringBack = async (disk: Disk) => {
       const node = await startWith(disk);
       if (disk === 'own') return expectCounted();
@@ -128,12 +137,13 @@ it.each(disks.flatMap((first) => disks.map((second) => [first, second])))(
       }
       await until('the leader logs it', () => logs.get('n1')?.includes(findings[disk]) === true);
       expect(leader.status().peers.at(-1)?.problem).toMatch(new RegExp(`^${findings[disk]}.* member replace n3`));
-      await until('n3 gives the advice too', async () => {
+      const hint =
+        disk === 'empty' ? 'member replace n3' : 'run whitewater status, which says whether its disk was replaced';
+      await until('n3 is not ready, and says what to do', async () => {
         const { status, text } = await send('n3', 'GET', '/ready');
-        return (
-          status === 503 && text.includes('member replace n3') && logs.get('n3')?.includes('member replace n3') === true
-        );
+        return status === 503 && text.includes(hint);
       });
+      expect(await printStatus()).toMatch(new RegExp(`n3 +not counted[^]*${findings[disk]}`));
       return undefined;
     };
     logs.clear();
@@ -150,11 +160,12 @@ it.each(disks.flatMap((first) => disks.map((second) => [first, second])))(
   },
 );
 
-it('a node with a replaced disk says so without a leader, also after all nodes have restarted', async () => {
-  const { servers, start, stop, until, startWith } = await startCluster();
+it('status names a replaced disk without a leader, and the voter that must return first', async () => {
+  const { start, stop, startWith, printStatus } = await startCluster();
   for (const id of ['n2', 'n1']) await stop(id);
   await start('n2');
-  const node = await startWith('replaced');
-  await until('n3 knows it', () => node.status().replaced?.startsWith(findings.replaced) === true);
-  expect([node.status().removed, servers.get('n2')?.node.exclusion]).toEqual([undefined, undefined]);
+  await startWith('replaced');
+  const text = await printStatus();
+  expect(text).toMatch(new RegExp(`n2 +follower[^]*n3 +not counted[^]*${findings.replaced}`));
+  expect(text).toContain('n1 must return before a leader can re-admit a node.');
 });

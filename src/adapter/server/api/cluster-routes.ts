@@ -61,7 +61,11 @@ export function addClusterRoutes(app: FastifyInstance, node: ServedNode, tls: Tl
     if (node.isWriteOverdue) throw new Problem('not-ready', `${node.id} waits for an overdue write to its disk.`);
     const { leader, role: ownRole } = node.status();
     if (leader === undefined) throw new Problem('not-ready', `${node.id} knows no leader.`);
-    if (node.isCatchingUp) throw new Problem('not-ready', `${node.id} has not applied all committed entries yet.`);
+    if (node.isCatchingUp) {
+      // The leader ignores the replies of a replaced disk, so that disk never gets the entry that would tell it.
+      const advice = 'If that lasts, run whitewater status, which says whether its disk was replaced.';
+      throw new Problem('not-ready', `${node.id} has not applied all committed entries yet. ${advice}`);
+    }
     return { status: 'ready', node: node.id, role: ownRole, leader };
   });
   const logReads = new TurnQueue();

@@ -12,6 +12,7 @@ import type { Identity } from '../../../core/storage/codec.ts';
 import type { Admission } from '../peers/frame.ts';
 import type { PeerIdentity } from '../peers/handshake.ts';
 import type { NodeDisk } from '../disk/node-disk.ts';
+import { describeEmptyDisk, describeReplacedDisk } from './disk-problems.ts';
 import { listed } from '../../../core/base/text.ts';
 import { errorMessage } from '../../../core/base/errors.ts';
 import type { NodeLogger } from '../system/logger.ts';
@@ -241,19 +242,11 @@ export class ClusterAdmission {
     }
     if (!this.isAdmitted(peer)) {
       const isFirstDisk = named === undefined && configuration.learners.includes(id);
-      return isFirstDisk ? undefined : describeStranger(id, 'an empty disk', cluster);
+      return isFirstDisk ? undefined : describeEmptyDisk(id, cluster);
     }
     if (named !== undefined && this.#ports.isLeader()) this.#replaced.add(peer);
     return this.#replaced.has(peer) ? describeReplacedDisk(id, cluster) : undefined;
   }
-}
-
-export function describeReplacedDisk(id: NodeId, cluster: string): string {
-  return describeStranger(id, 'a disk that was replaced', cluster);
-}
-
-function describeStranger(id: NodeId, disk: string, cluster: string): string {
-  return `${id} came back with ${disk}, so it neither votes nor counts in cluster ${JSON.stringify(cluster)}. Run whitewater member replace ${id} to re-admit it.`;
 }
 
 /** All first members compute the same identity. It is random, because the names of their disks are. */

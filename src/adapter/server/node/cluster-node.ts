@@ -19,7 +19,7 @@ import type { Action } from '../../../core/timeline/run/action.ts';
 import { TabDirectory } from './tab-directory.ts';
 import { isNodeName } from '../config/cluster-config.ts';
 import { Transport } from '../peers/transport.ts';
-import { ClusterAdmission, describeReplacedDisk } from './cluster-admission.ts';
+import { ClusterAdmission } from './cluster-admission.ts';
 import { LeadershipHandover } from './leadership-handover.ts';
 import { DATA_HEAP_BYTES, MAX_PENDING_APPENDS, MAX_WAITING_CHARACTERS } from '../system/memory-limits.ts';
 import { NodeDisk, UnsavedDataError } from '../disk/node-disk.ts';
@@ -117,7 +117,6 @@ export class ClusterNode {
   #askedLeader: NodeId | undefined;
   /** Set once slow motion has changed it. */
   #pace: Pace | undefined;
-  #isReplaced = false;
   #failure: NodeFailure | undefined;
   #closing: Promise<void> | undefined;
   #closingDisk: Promise<void> | undefined;
@@ -397,31 +396,20 @@ export class ClusterNode {
   get removal(): string | undefined {
     const { id } = this;
     const { removedAt, leader, configuration, configurationIndex, commitIndex } = this.core;
-    if (this.#isReplaced || (removedAt === undefined && leader !== undefined)) return undefined;
+    if (removedAt === undefined && leader !== undefined) return undefined;
     const members = membersOf(configuration);
     // A removed leader has committed its removal itself. A node that has been added again knows a leader while it catches up.
     const hasCommittedIt = members.length > 0 && !members.includes(id) && configurationIndex <= commitIndex;
     const advice = `Stop it, or run whitewater member add ${id}.`;
     if (hasCommittedIt) return `${id} was removed from the cluster. ${advice}`;
     if (removedAt === undefined) return undefined;
-    // A voter gives the same reply in both cases.
+    // A voter sends `removedAt` in both cases.
     return `${id} was removed from the cluster, or its disk was replaced. ${advice} If it is still a member, run whitewater member replace ${id}.`;
-  }
-
-  /** Set if the node knows that the cluster has replaced its disk, as a sentence. */
-  get replacement(): string | undefined {
-    return this.#isReplaced ? describeReplacedDisk(this.id, this.cluster) : undefined;
-  }
-
-  /** Call it with what the peers say about this node's disk. */
-  setReplaced(isReplaced: boolean): void {
-    if (isReplaced && !this.#isReplaced) this.#logger.error({}, describeReplacedDisk(this.id, this.cluster));
-    this.#isReplaced = isReplaced;
   }
 
   /** Why the cluster has to take this node in before it can answer clients, as a sentence. */
   get exclusion(): string | undefined {
-    return this.replacement ?? this.removal ?? this.#admission.exclusion;
+    return this.removal ?? this.#admission.exclusion;
   }
 
   /** Whether the node has failed or is closed. Its core then keeps its last role and leader. */
@@ -444,7 +432,6 @@ export class ClusterNode {
       waiting: this.#admission.waiting,
       connectedMembers: membersOf(this.core.configuration).filter((one) => this.transport.findNode(one) !== undefined),
       removed: this.removal,
-      replaced: this.replacement,
       startedMs,
       ...statusOf(this.#eventLoop.driver, links),
       leader: this.leader,

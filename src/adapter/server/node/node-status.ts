@@ -28,8 +28,6 @@ export interface NodeStatus {
   readonly waiting: string | undefined;
   /** Set if the cluster has removed the node: what to do, as a sentence. */
   readonly removed: string | undefined;
-  /** Set if the node runs with a disk that the cluster has replaced: what to do, as a sentence. */
-  readonly replaced: string | undefined;
   /** The settings that cannot work with the measured round trips, each with a value that works. */
   readonly timingWarnings: readonly string[];
   /** Milliseconds since 1970. */
@@ -94,7 +92,6 @@ export function statusOf(
   | 'disk'
   | 'waiting'
   | 'removed'
-  | 'replaced'
   | 'timingWarnings'
   | 'startedMs'
   | 'quotaBytes'

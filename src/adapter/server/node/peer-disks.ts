@@ -17,7 +17,7 @@ const gapsSchema = v.pipe(v.array(v.pipe(v.tuple([writeNumber, writeNumber]), v.
 /** Only the record of the node's own disk has `writeGaps`. */
 const diskSchema = v.object({ disk: v.string(), lastWrite: v.number(), writeGaps: v.exactOptional(gapsSchema) });
 type KnownDisk = v.InferOutput<typeof diskSchema>;
-/** For each node, the disk that was heard of last. `earlier` has its other disks, the latest first. */
+/** For each node, the disk whose write was reported last. `earlier` has its other disks, the latest first. */
 const disksSchema = v.record(
   v.string(),
   v.object({ ...diskSchema.entries, earlier: v.exactOptional(v.array(diskSchema)) }),
@@ -48,10 +48,10 @@ export type DiskState = Pick<PeerIdentity, 'id' | 'disk' | 'lastWrite' | 'writeG
  */
 export class PeerDisks {
   readonly #path: string;
-  /** The disks of each node, the one that was heard of last first. */
+  /** The disks of each node, the one whose write was reported last first. */
   readonly #known = new Map<NodeId, readonly KnownDisk[]>();
   /** The peers whose last connection had an older copy of a disk, each with the reason why they do not count. */
-  readonly #outdated = new Map<NodeId, string>();
+  readonly #outdated = new Map<NodeId, { readonly disk: DiskId; readonly problem: string }>();
   /** The start times of the last two processes on each disk. They have no order, because clocks can go back. */
   readonly #incarnations = new WeakMap<KnownDisk, readonly number[]>();
   #saveTimer: NodeJS.Timeout | undefined;
@@ -77,6 +77,8 @@ export class PeerDisks {
   record({ id, disk, incarnation }: PeerIdentity, lastWrite: number, memberDisk: DiskId | undefined): void {
     // Pings still arrive while the connections close. A later save would write into a folder that another node may own by then.
     if (this.#isClosed || disk === undefined || !Number.isSafeInteger(lastWrite)) return;
+    // The copy was one of a second machine, and says nothing about the disk that is connected.
+    if (this.#outdated.get(id)?.disk !== disk) this.#outdated.delete(id);
     const known = this.#find(id, disk) ?? { disk, lastWrite: -1 };
     // The last ping of an earlier process can arrive after the next one has connected.
     const incarnations = this.#incarnations.get(known) ?? [];
@@ -125,7 +127,7 @@ export class PeerDisks {
       ? 'It has run with that copy, so the replicas may differ. Stop all nodes, and compare their disks with whitewater recover.'
       : describeReplacement(id);
     const problem = `${id} came back with an older copy of its disk and has forgotten what it promised since, so it neither votes nor counts. ${advice}`;
-    this.#outdated.set(id, problem);
+    this.#outdated.set(id, { disk: known.disk, problem });
     return problem;
   }
 
@@ -137,7 +139,7 @@ export class PeerDisks {
 
   /** The last objection to the peer. */
   problemOf(id: NodeId): string | undefined {
-    return this.#outdated.get(id);
+    return this.#outdated.get(id)?.problem;
   }
 
   async close(): Promise<void> {

@@ -126,3 +126,15 @@ it('reads the file of 0.9.0 with its peers and its own gaps', async () => {
   expect(disks.objectTo({ id: 'n2', disk: 'b', lastWrite: 19 })).toContain('older copy');
   expect(disks.writeGapsOf({ id: 'n1', disk: 'a', lastWrite: 9 })).toEqual([[3, 7]]);
 });
+
+it('does not blame the connected disk of a peer for the older copy of another', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'whitewater-test-'));
+  onTestFinished(() => rm(folder, { recursive: true }));
+  const disks = await PeerDisks.open(join(folder, 'peer-disks.json'));
+  disks.record(identityOf('n2', { disk: 'replaced' }), 20, 'member');
+  disks.objectTo({ id: 'n2', disk: 'replaced', lastWrite: 10 });
+  expect(disks.problemOf('n2')).toContain('older copy');
+  disks.record(identityOf('n2', { disk: 'member' }), 30, 'member');
+  expect(disks.problemOf('n2')).toBeUndefined();
+  await disks.close();
+});
