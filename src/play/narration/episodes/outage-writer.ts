@@ -5,12 +5,12 @@ import { doubtsOf } from '../../../core/timeline/events/outage-types.ts';
 import type { Row } from '../../../core/timeline/export/excerpt.ts';
 import { isOutOfSight } from '../../../core/timeline/view/contact.ts';
 import { leadershipEvents } from '../../../core/timeline/view/fold-outages.ts';
-import { firstWhere } from '../../../core/timeline/view/outline.ts';
 import { lastInheritedIndex } from '../../../core/timeline/view/selectors.ts';
 import { entryAt, outagesIn, type View } from '../../../core/timeline/view/view.ts';
 import { findLeaseWait } from '../../account/leases.ts';
-import { type Fact, type FactOf, listFacts, type Noted } from '../facts/fact.ts';
+import type { Fact, Noted } from '../facts/fact.ts';
 import type { FactReader } from '../facts/fact-reader.ts';
+import { type OutageBody, OutageFacts } from './outage-facts.ts';
 import { divideOutage, followPhase, noCause, type OutagePhase } from './outage-parts.ts';
 import { RepairWatch } from './outage-repair.ts';
 import { follow, isOpen, lengthOf, type Stretch, takeWhere } from './stretches.ts';
@@ -42,19 +42,31 @@ export interface OutageChange {
 /** As many of the last outages stay known as a late event can correct. */
 const KEPT_OUTAGES = 64;
 
-/** Follows the outages of the views, adds their phases, and notes a fact at the end of each. */
+/**
+ * Keeps the narrator's list of outages, and decides what the fact at the end of each says. See docs/internals/decisions/outages.md.
+ *
+ * The fold (`fold-outages.ts`) decides whether a leader can commit. A view has only the times of its last outages. The narrator also
+ * needs the events at both ends, the phases between them, and all outages of an excerpt. So this class reads the view after each
+ * event, and keeps a list of its own. Only the last outage of that list can be open.
+ *
+ * An event that is on time goes to `#followOutage`, which opens or closes the last outage. There the list departs from the view's:
+ * - It joins two outages if the second starts at the moment when the first ends.
+ * - It reopens a repaired outage if the nodes depose the leader before it has committed or heard a majority (`RepairWatch`).
+ * - It withdraws an outage that an action ends at the moment of its start.
+ * - It splits an outage if a write that was appended during it commits (`#interruptOutage`).
+ *
+ * An event with a `correction` goes to `#correctOutages` instead. The view after it has other outages for the last seconds, and they
+ * replace the recent part of the list. The four rules are not applied to them again. A late event without a correction opens and
+ * closes nothing, because its place in the timeline is not the time at which it happened.
+ */
 export class OutageWriter {
   readonly outages: Outage[] = [];
-  readonly #facts: FactReader;
+  readonly #facts: OutageFacts;
   readonly #origin: Origin;
   readonly #start: Noted;
   readonly #repair = new RepairWatch();
   /** The commands that a leader appended during each outage. */
   readonly #appendedDuring = new WeakMap<Outage, Set<string>>();
-  /** The fact that has told the end of each outage. */
-  readonly #outageFacts = new WeakMap<Outage, Fact>();
-  /** The facts that late events have outdated, each with the one that replaces it, if any. */
-  readonly corrected = new WeakMap<Fact, Fact | undefined>();
   /** The last index of the newest leader's log when it was elected. */
   #electedAfter: number;
   /** The index of the last move by hand. */
@@ -63,7 +75,7 @@ export class OutageWriter {
   #committer: NodeId | undefined;
 
   constructor(facts: FactReader, origin: Origin, before: View, start: Noted) {
-    this.#facts = facts;
+    this.#facts = new OutageFacts(facts);
     this.#origin = origin;
     this.#start = start;
     const newest = before.nodes[before.leaderChanges.at(-1)?.leader ?? ''];
@@ -72,6 +84,11 @@ export class OutageWriter {
     const isFirstWait = (before.leadership.lostUs ?? before.leaderChanges.at(-1)?.lostUs) === 0;
     this.outages.push({ start, end: undefined, ...(isFirstWait && { isFirstWait }) });
     this.#followPhase(before, start);
+  }
+
+  /** The facts that late events have outdated, each with the one that replaces it, if any. */
+  get corrected(): WeakMap<Fact, Fact | undefined> {
+    return this.#facts.corrected;
   }
 
   /** Returns true for an event that must be seen, even if it is only a heartbeat. */
@@ -95,7 +112,8 @@ export class OutageWriter {
       const open = isOpen(outages) ? outages.at(-1) : undefined;
       if (open !== undefined && isLowerBoundAt(row.after, Infinity)) open.isLowerBound = true;
     }
-    this.#followRepair(row, noted);
+    const stay = this.#repair.see(row);
+    if (stay !== undefined) this.#facts.noteStay(stay, noted);
     // A new outage after a repair has a cause of its own.
     const isInDoubt = wasInDoubt && outages.length === count;
     return { hadOutage, hasOutage: isOpen(outages), isInDoubt, isWithdrawn: outages.length < count, hasFollowed };
@@ -126,9 +144,9 @@ export class OutageWriter {
     }
   }
 
+  /** Opens or closes the last outage, so that the list agrees with `hasOutage`. */
   #followOutage(row: Row, hasOutage: boolean): void {
     const { outages } = this;
-    const { facts } = this.#facts;
     const { atUs, actor, event } = row.event;
     const last = outages.at(-1);
     if (hasOutage === isOpen(outages)) return;
@@ -153,17 +171,14 @@ export class OutageWriter {
       return;
     }
     // An election ends an outage for no time, before its leader appends the no-op.
-    if (hasOutage && last?.end?.atUs === atUs) {
-      const recent = facts.splice(firstWhere(facts.length, (place) => (facts[place]?.atUs ?? 0) >= atUs));
-      facts.push(...recent.filter(({ type }) => type !== 'outage' && type !== 'leader-stay'));
-    }
+    if (hasOutage && last?.end?.atUs === atUs) this.#facts.withdrawAt(atUs);
     follow(outages, hasOutage, { index: row.index, atUs });
     if (hasOutage || last === undefined) return;
     // Without the record of what the page has heard, `#describeOutage` judges the end.
     if (row.after.hasHearing === true && isLowerBoundAt(row.after, atUs)) last.isLowerBound = true;
     // A member of etcd reports its no-op only after its election.
     const body = this.#describeOutage(row, last, this.#origin === 'real' && event.type === 'became-leader');
-    if (body !== undefined) this.#noteOutage(last, body);
+    if (body !== undefined) this.#facts.note(last, body);
   }
 
   /** Takes over the outages of the view, as far as a late event has changed them. A fact keeps its place, so it is not told again. */
@@ -186,7 +201,7 @@ export class OutageWriter {
         former,
         ({ start, end }) => start.atUs <= one.toUs && (end?.atUs ?? Infinity) > startUs,
       );
-      for (const part of parts) this.#replaceFact(part);
+      for (const part of parts) this.#facts.remove(part);
       const isSame =
         old?.start.atUs === startUs &&
         (old.end?.atUs ?? Infinity) === one.toUs &&
@@ -204,36 +219,14 @@ export class OutageWriter {
       if (end === undefined && phases === undefined) this.#followPhase(after, start);
       this.#repair.stop();
       const body = this.#describeOutage(row, outage, false);
-      const fact = this.#replaceFact(old, body, one.toUs);
-      if (fact !== undefined) this.#outageFacts.set(outage, fact);
-      else if (body !== undefined) {
-        this.#noteOutage(outage, body, { index, atUs: row.event.atUs, happenedUs: one.toUs });
+      if (body === undefined) this.#facts.remove(old);
+      else if (!this.#facts.replace(old, outage, body, one.toUs)) {
+        this.#facts.note(outage, body, { index, atUs: row.event.atUs, happenedUs: one.toUs });
       }
     }
-    for (const old of former) this.#replaceFact(old);
+    for (const old of former) this.#facts.remove(old);
     const { phases = [] } = outages.at(-1) ?? {};
     this.#followPhase(after, { index, atUs: Math.max(phases.at(-1)?.start.atUs ?? 0, after.leadership.sinceUs) });
-  }
-
-  /** Returns the new fact. Undefined if there is none, or if the outage had no fact. */
-  #replaceFact(outage: Outage | undefined, body?: OutageBody, endUs = 0): Fact | undefined {
-    const { facts } = this.#facts;
-    const told = outage && this.#outageFacts.get(outage);
-    const place = told === undefined ? -1 : facts.lastIndexOf(told);
-    if (told === undefined || place < 0) return undefined;
-    const fact = body && { ...body, index: told.index, atUs: told.atUs, happenedUs: endUs, evidence: told.evidence };
-    facts.splice(place, 1, ...(fact === undefined ? [] : [fact]));
-    this.corrected.set(told, fact);
-    return fact;
-  }
-
-  /** `noted` is needed for a row that the readers of facts may have skipped. */
-  #noteOutage(outage: Outage, body: OutageBody, noted?: Noted): void {
-    const { facts } = this.#facts;
-    if (noted === undefined) this.#facts.note(body, [outage.start.index]);
-    else facts.push({ ...body, ...noted, evidence: [...new Set([outage.start.index, noted.index])] });
-    const fact = facts.at(-1);
-    if (fact !== undefined) this.#outageFacts.set(outage, fact);
   }
 
   /** Undefined for an outage that is not told. `isEarly`: it may go on after its last event. */
@@ -262,15 +255,6 @@ export class OutageWriter {
       ...(isByHand && { isByHand }),
       ...(awaitsLeader && { awaitsLeader }),
     };
-  }
-
-  #followRepair(row: Row, noted: Noted): void {
-    const stay = this.#repair.see(row);
-    if (stay === undefined) return;
-    const { facts } = this.#facts;
-    const outage = listFacts(facts, 'outage').at(-1);
-    if (outage === undefined) return;
-    facts.push({ type: 'leader-stay', ...stay, outage, ...noted, evidence: [...new Set([outage.index, noted.index])] });
   }
 
   /** Returns false unless the view has estimated the start of the outage that this row reveals. */
@@ -321,8 +305,6 @@ export class OutageWriter {
     return first?.type === 'no-op' && leader.commitIndex < first.index;
   }
 }
-
-type OutageBody = Omit<FactOf<'outage'>, keyof Noted | 'evidence'>;
 
 /** Returns true for a lower bound that is less than the error of an outage's start. */
 export function saysNothing(outage: Outage, { world }: View): boolean {
