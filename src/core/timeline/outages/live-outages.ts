@@ -20,11 +20,19 @@ const ROUTINE_EVERY_US = 100_000;
 const SETTLE_EVERY_US = 1_000_000;
 
 /**
- * Keeps the outages of a live timeline right, although that timeline grows only at its end.
+ * Keeps the outages of a live timeline right, although that timeline grows only at its end. See docs/internals/decisions/outages.md.
  *
- * It holds the recent events, and the view before them. At a late event it does what an export does with all events: it orders them by
- * their own times, notes the leader's contact, and folds them. The result goes onto the late event, from which the fold of the live
- * timeline takes it. The cost does not depend on the timeline's length, because only the last seconds are held.
+ * The fold needs events in the order in which they happened. A late event is appended out of that order, with its own time in
+ * `happenedUs`. So this class holds the recent events, and the view before them: the base. At a late event it does what an export does
+ * with all events. It orders them by their own times, notes the leader's contact, and folds them onto the base. The result goes onto
+ * the late event as its `correction`, from which the fold of the live timeline takes it. This class has no rule of its own for outages.
+ *
+ * An event `stream-changed` also gets a correction, because a silence starts at the node's last event, before the page notices it. In
+ * the replay, a stream that has caught up was never silent. Any other event that is on time gets at most a `leaderContact`.
+ *
+ * The cost does not depend on the timeline's length. Only decisive events are folded: those that can start or end an outage. Late
+ * reports and late routine events share corrections, so some late events have none. `#settle` folds old events into the base, and
+ * no later event can change the time before that base.
  */
 export class LiveOutages {
   /** The state before `fromUs`. Its logs are those of the last reports. They matter only while nodes disagree about the members. */
@@ -89,6 +97,7 @@ export class LiveOutages {
     return false;
   }
 
+  /** Folds the recent events again. It also rebuilds `#contacts`, so that the next events on time are judged with the late one. */
   #correct(timed: TimelineEvent): Pick<TimelineEvent, 'leaderContact' | 'correction'> {
     const { fromUs } = this.#base;
     this.#correctedUs = timed.atUs;
@@ -122,6 +131,7 @@ export class LiveOutages {
     return ordered.filter(({ event }) => event.type === 'stream-changed' || this.#decisive.has(event));
   }
 
+  /** Moves the base forward. It stays before the last event of a late stream, because that stream can still catch up. */
   #settle(nowUs: number): void {
     this.#settledUs = nowUs;
     const late = [...this.#lateStreams.values()].map((note) => ({ note, last: this.#heard.get(note.actor) ?? note }));

@@ -17,7 +17,9 @@ import {
   termAt,
 } from './view.ts';
 
-// This is the only place that computes outages. It takes events in the order in which they happened, each at its own time.
+// This fold decides the outages of a view. The narrator's `OutageWriter` derives a list of its own from the views, and can join,
+// split or withdraw outages in it. See docs/internals/decisions/outages.md.
+// The fold takes events in the order in which they happened, each at its own time.
 // A late event of a live timeline is out of that order. It brings the result of this fold in the right order instead: see `LiveOutages`.
 
 /** The events after which a node may have won or lost its majority, campaign, or refuse writes. So may a change of the world. */
