@@ -1,4 +1,5 @@
 import type { TimelineEvent } from '../../core/timeline/events/event.ts';
+import { EVENT_WINDOW_MS } from '../../core/timeline/events/event-window.ts';
 import type { NodeId } from '../../core/raft/types.ts';
 import type { PageFrame } from './attach-protocol.ts';
 import { mapTimes } from './event-moments.ts';
@@ -126,9 +127,6 @@ export function cacheForTurn(format: (event: TimelineEvent) => string): (event: 
 /** The JSON text of an event. */
 export const eventText = /* @__PURE__ */ cacheForTurn((event) => JSON.stringify(event));
 
-/** Milliseconds. */
-const WINDOW_MS = 250;
-
 interface EventBudgetOptions {
   readonly maxEventsPerWindow: number;
   /** Whether the receiver keeps up. Default: always. */
@@ -176,7 +174,7 @@ class EventBudget {
   }
 
   #startWindow(): void {
-    this.#window ??= setTimeout(() => this.#endWindow(), WINDOW_MS);
+    this.#window ??= setTimeout(() => this.#endWindow(), EVENT_WINDOW_MS);
   }
 
   #endWindow(): void {

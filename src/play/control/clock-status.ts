@@ -99,3 +99,6 @@ export interface BusyProgress {
   readonly share: number;
   readonly canStop: boolean;
 }
+
+/** The longest additional wait for the errors of real nodes' clocks. */
+export const MAX_DOUBT_US = 250_000;

@@ -1,6 +1,7 @@
 import { rulesOf } from '../../raft/rules.ts';
 import type { Configuration, NodeId } from '../../raft/types.ts';
 import type { LeaderContact, TimelineEvent } from '../events/event.ts';
+import { EVENT_WINDOW_MS } from '../events/event-window.ts';
 import { leadershipEvents } from '../view/fold-outages.ts';
 import { isQuorum, tallyVoters } from '../view/quorum.ts';
 import type { View } from '../view/view.ts';
@@ -19,7 +20,7 @@ interface TrackedNode {
 }
 
 /** A busy node drops events for at most this long before it sends some again. */
-const DROP_US = 250_000;
+const DROP_US = EVENT_WINDOW_MS * 1_000;
 
 const unheard: TrackedNode = { heardUs: 0, reportedUs: 0, silentUntilUs: 0, acceptedUs: 0, repliedUs: 0 };
 

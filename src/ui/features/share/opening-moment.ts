@@ -1,13 +1,10 @@
 import { useEffect, useState } from 'react';
 import type { Run } from '../../../core/timeline/run/run.ts';
-import type { ClockStatus } from '../../../play/control/clock-status.ts';
+import { type ClockStatus, MAX_DOUBT_US } from '../../../play/control/clock-status.ts';
 import { usePlaygroundStore } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 
 // The cluster runs on behind the dialog, and its timeline grows in place. So every format is cut off at the clock of the opening.
-
-/** The longest additional wait for the error of a node's clock. */
-const MAX_DOUBT_US = 250_000;
 
 /**
  * Returns the playground as the dialog shows it. The live picture of a real cluster is behind the present, and would lack a write that

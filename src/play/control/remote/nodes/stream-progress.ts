@@ -1,4 +1,5 @@
 import type { NodeId } from '../../../../core/raft/types.ts';
+import { MAX_DOUBT_US } from '../../clock-status.ts';
 
 /** The page waits for a stream until it is this far behind. */
 const MAX_STREAM_WAIT_US = 1_000_000;
@@ -8,8 +9,6 @@ const MAX_PAGE_LAG_US = 4_000_000;
 const LAST_WAIT_US = 200_000;
 /** The stream of a killed or paused node has ended once it is silent for this long. */
 const END_SILENCE_US = 150_000;
-/** The longest additional wait for the errors of clocks. */
-const MAX_DOUBT_US = 250_000;
 
 interface Progress {
   readonly completeUs: number;
