@@ -61,6 +61,13 @@ describe('A leader whose quorum returns', () => {
     );
   });
 
+  it('has not stayed if it also reaches a node in a higher term', () => {
+    const repair = 'isolate 5; wait 1s; elections manual; kill 2 3; wait 500ms; heal; revive 2 3; wait 300ms';
+    const narrated = play(repair, 5);
+    expect(narrated.view.nodes.n1?.role).toBe('follower');
+    expect(listCaptions(narrated).join('\n')).not.toContain('stayed');
+  });
+
   it('is not mentioned if the events have no heartbeats', () => {
     const { timeline, config, shownUs } = play(`${steps}; wait 200ms`);
     const events = timeline.slice().filter(({ event }) => !isNoise(event, undefined));
