@@ -52,6 +52,8 @@ export interface NodeConnectionOptions {
   readonly onFrame: (frame: ContentFrame) => void;
   /** A frame has arrived, and the page has all events before it. */
   readonly onCurrent: () => void;
+  /** Called once for each connection, when the frames with the node's first state have been passed on. */
+  readonly onReported?: () => void;
   /** The connection was lost or could not be opened. `reason` is a clause. */
   readonly onLost: (reason: string) => void;
   /** The node refuses this page for good. `reason` is a sentence. `needsToken`: the node has asked for a token and got no valid one. */
@@ -73,7 +75,7 @@ export class NodeConnection {
   lostUs = Infinity;
   /** False until a socket has opened. */
   hasOpened = false;
-  /** False until the frames with the node's first state have been passed on. */
+  /** False until the frames with the node's first state on this connection have been passed on. */
   hasReported = false;
   /** Events that the node did not send because there were too many. */
   dropped = 0;
@@ -201,6 +203,7 @@ export class NodeConnection {
       this.#isAttached = true;
       this.#dialler.confirm();
       this.attachedUs = this.#options.nowUs();
+      this.hasReported = false;
       this.#wasRefused = false;
       this.clock.clear();
       this.node = frame.node;
@@ -258,7 +261,9 @@ export class NodeConnection {
     const frames = this.#earlyFrames;
     this.#earlyFrames = [];
     for (const frame of frames) if (this.#isAttached) this.#options.onFrame(frame);
+    const isFirst = !this.hasReported && this.#isAttached;
     this.hasReported = true;
+    if (isFirst) this.#options.onReported?.();
     this.#noteLostPeers(lostPeers, atUs);
   }
 

@@ -39,6 +39,8 @@ export interface RealNode {
   readonly isRemoved?: boolean;
   /** True for a member that another program has started. Its process and its links cannot be changed. */
   readonly isStartedElsewhere?: boolean;
+  /** True while links of it stay cut, because a heal cannot reach it. */
+  readonly awaitsHeal?: true;
   readonly isConnected: boolean;
   readonly roundTripUs: number | undefined;
   /** The round trips that it has measured to its peers. */

@@ -195,6 +195,8 @@ const fault = {
     const text = describeAction(action, before);
     if (isInitial === true && action.type === 'crash') return `${action.node} is unreachable when the page attaches`;
     if (action.type === 'kill' && action.reason === 'removed') return `${action.node} is shut down after its removal`;
+    const sender = 'links' in action ? action.links?.[0]?.from : undefined;
+    if (isInitial === true && sender !== undefined) return `Before the page reached ${sender}: ${text}`;
     if (isInitial === true) return `Before the page attached: ${text}`;
     return reader === undefined || isByMachine(action) ? capitalize(text) : `You ${text}`;
   },

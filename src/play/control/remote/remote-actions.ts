@@ -152,8 +152,10 @@ export class RemoteActionDispatcher {
 
   async #changeCuts(action: Action, command: CommandTag): Promise<void> {
     const world = this.#world();
+    const wanted = this.#nodes.withWaitingHeals(world);
+    const cut = linksOfKeys([...changeWorld(wanted, action, 0).cuts].filter((key) => !wanted.cuts.has(key)));
+    // A heal that waits can be that of another page, which may close before its node returns.
     const after = changeWorld(world, action, 0);
-    const cut = linksOfKeys([...after.cuts].filter((key) => !world.cuts.has(key)));
     const healed = linksOfKeys([...world.cuts].filter((key) => !after.cuts.has(key)));
     await Promise.all([
       ...this.#tellSenders(command, cut, (links) => ({ type: 'cut', links })),
@@ -188,7 +190,14 @@ export class RemoteActionDispatcher {
       if (status === 'down') this.#nodes.deferLinkChange(sender, action, command);
       else if (isPaused && (action.type === 'cut' || action.type === 'heal')) {
         this.#nodes.changePausedLinks(sender, action.type, own, command);
-      } else await this.#execute(sender, action, command);
+      } else {
+        await this.#execute(sender, action, command).catch((error: unknown) => {
+          // A page notices only after some seconds that a node has gone. A heal can be sent twice, so it waits for that node too.
+          const isGone = !this.#nodes.isInTab(sender) && !this.#nodes.isConnected(sender);
+          if (action.type !== 'heal' || !isGone) throw error;
+          this.#nodes.keepHeal(own);
+        });
+      }
     });
   }
 

@@ -60,10 +60,10 @@ export class RemoteNodes {
     this.#identity = new ClusterIdentity(options, known, connections);
     this.#contact = new PageContact(options, known, connections);
     this.#commands = new NodeCommands(options, known, connections, this.#contact);
-    this.#cuts = new LinkCuts(options, known, connections, this.#commands);
+    this.#cuts = new LinkCuts(options, known, connections, this.#commands, this.#contact);
     this.#liveness = new NodeLiveness(options, known, connections, this.#contact, this.#cuts);
     this.#ownTab = new OwnTab();
-    this.#otherTabs = new OtherTabs(known, connections, this.#commands, this.#cuts, this.#ownTab);
+    this.#otherTabs = new OtherTabs(known, connections, this.#cuts, this.#ownTab);
     this.#intake = new EventIntake(options, known, this.#liveness, this.#otherTabs, this.#cuts);
     this.introduction = new Promise((resolve, reject) => {
       this.#resolveIntroduction = resolve;
@@ -110,6 +110,7 @@ export class RemoteNodes {
         facts: this.#facts.get(id),
         isRemoved: this.#removed.has(id),
         isStartedElsewhere: this.#startedElsewhere.has(id),
+        ...(this.#cuts.awaitsHeal(id) && { awaitsHeal: true }),
         isConnected: connection?.isReady ?? (id === this.#ownTab.member || this.#otherTabs.isActive(id)),
         roundTripUs: connection?.clock.roundTripUs,
         peerRoundTripsMs: connection?.peerRoundTripsMs,
@@ -168,6 +169,14 @@ export class RemoteNodes {
 
   listCutsFrom(node: NodeId): readonly DirectedLink[] {
     return this.#cuts.listCutsFrom(node);
+  }
+
+  withWaitingHeals(world: World): World {
+    return this.#cuts.withWaitingHeals(world);
+  }
+
+  keepHeal(links: readonly DirectedLink[]): void {
+    this.#cuts.keepHeal(links);
   }
 
   changePausedLinks(node: NodeId, type: 'cut' | 'heal', links: readonly DirectedLink[], command?: CommandTag): void {
@@ -262,6 +271,7 @@ export class RemoteNodes {
       watch: this.#contact.watch,
       isWorthDialling: () => this.#liveness.mayRun(connection.node ?? expected ?? ''),
       onCurrent: () => this.#contact.noteCurrent(connection.node),
+      onReported: () => this.#cuts.endReport(connection.node ?? ''),
       onBadFrame: report,
       onFrame: (frame) => {
         if (!this.#connections.isClosed) this.#handleFrame(connection, expected, frame);

@@ -6,6 +6,7 @@ import { sidesOf } from '../../../core/timeline/run/links.ts';
 import { isWaiting } from '../../../core/timeline/run/waiting.ts';
 import { changeWorld, regainsContact } from '../../../core/timeline/run/world.ts';
 import { workingLeader } from '../../../core/timeline/view/membership.ts';
+import { listUnhealedNodes } from '../../account/unhealed-nodes.ts';
 import type { NotedAction } from './chronicle.ts';
 import { countPairs, tellCutLinks } from './link-names.ts';
 import { findContactChange } from './contact.ts';
@@ -224,6 +225,8 @@ export function wordsOf(
     case 'split':
     case 'heal': {
       const world = changeWorld(before.world, action, atUs);
+      const unhealed = action.type === 'heal' ? listUnhealedNodes(before.world, action) : [];
+      if (unhealed.length > 0) return say(`A heal does not reach ${listed(unhealed.map(name))}`);
       if (world.cuts.size === 0) return say(before.world.cuts.size > 0 ? 'The network is repaired' : undefined);
       if (action.type === 'heal') return say(undefined);
       const sides = [...sidesOf(world)].sort((one, other) => one.length - other.length);

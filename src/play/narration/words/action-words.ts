@@ -1,5 +1,5 @@
 import { neededIn } from '../../../core/base/tally.ts';
-import { capitalize, oneLine } from '../../../core/base/text.ts';
+import { capitalize, listed, oneLine } from '../../../core/base/text.ts';
 import type { HostedStatus } from '../../control/hosted-cluster.ts';
 import { type Configuration, membersOf, type NodeId } from '../../../core/raft/types.ts';
 import { judgeSides } from '../../account/account.ts';
@@ -8,6 +8,7 @@ import { findCommittedEnd } from '../../account/copies.ts';
 import { canTalk } from '../../account/network.ts';
 import { hasKeptLead } from '../../account/recent-actions.ts';
 import type { ViewContext } from '../../account/view-context.ts';
+import { listUnhealedNodes } from '../../account/unhealed-nodes.ts';
 import { ignoresDiskOf } from '../../account/unknown-disk.ts';
 import { isRecent } from '../../account/unseen.ts';
 import { CONTACT_MEANING, explainAction } from '../../../core/timeline/describe/describe-action.ts';
@@ -178,8 +179,9 @@ function tellEffect(now: Now, action: Action, leader: NodeId): Line | undefined 
     case 'cut':
     case 'split':
     case 'isolate':
-    case 'heal':
       return tellLinks(now, action.type, leader);
+    case 'heal':
+      return tellUnhealed(now, action) ?? tellLinks(now, action.type, leader);
     default:
       return undefined;
   }
@@ -190,6 +192,16 @@ function tellNewcomer(now: Now, id: NodeId | undefined): Line | undefined {
   if (id === undefined || now.view.world.machines[id]?.status !== 'up') return undefined;
   if (membersOf(configurationOfLeader(now)).includes(id)) return undefined;
   return { text: `${now.name(id)} is running, but is not a member yet.`, why: cite(now, 'membership') };
+}
+
+function tellUnhealed({ view, name }: Now, heal: Action): Line | undefined {
+  const nodes = listUnhealedNodes(view.world, heal);
+  if (nodes.length === 0) return undefined;
+  return {
+    text: `The heal has not reached ${listed(nodes.map(name))}, which this page cannot reach.`,
+    why: ['Each node holds the cuts of its own links, so these stay cut until it gets the heal.'],
+    holds: (later) => listUnhealedNodes(later.view.world, heal).length === nodes.length,
+  };
 }
 
 function tellLinks(now: Now, type: Action['type'], leader: NodeId): Line | undefined {

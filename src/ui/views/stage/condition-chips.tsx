@@ -1,6 +1,7 @@
 import { X } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { listed, listFew } from '../../../core/base/text.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
 import { shownDelay } from '../../../core/timeline/describe/words.ts';
 import { describeQuality } from '../../../core/timeline/describe/describe-action.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
@@ -13,17 +14,34 @@ interface ConditionChipsProps {
   readonly conditions: readonly LinkCondition[];
   readonly disks: readonly DiskCondition[];
   readonly hasManualElections: boolean;
+  /** The real nodes that a heal has not reached. */
+  readonly unhealed: readonly NodeId[];
   /** False on a stage that is only a picture. */
   readonly canEnd: boolean;
 }
 
-/** Names stopped timers, slow disks, and what is wrong with all links. Otherwise each looks like a cluster that fails for no reason. */
-export function ConditionChips({ conditions, disks, hasManualElections, canEnd }: ConditionChipsProps): ReactElement {
+/** Names a heal that waits, stopped timers, slow disks, and what is wrong with all links. Otherwise each looks like a cluster that fails for no reason. */
+export function ConditionChips({
+  conditions,
+  disks,
+  hasManualElections,
+  unhealed,
+  canEnd,
+}: ConditionChipsProps): ReactElement {
   return (
     <ul
       className="condition-chips"
-      aria-label={hasManualElections || disks.length > 0 ? 'Conditions of the cluster' : 'Conditions of all links'}
+      aria-label={
+        hasManualElections || disks.length + unhealed.length > 0
+          ? 'Conditions of the cluster'
+          : 'Conditions of all links'
+      }
     >
+      {unhealed.length > 0 && (
+        <li className="floating" data-condition="heal">
+          <span>{`The heal has not reached ${listed(listFew(unhealed, 2))}`}</span>
+        </li>
+      )}
       {hasManualElections && <ElectionsChip canEnd={canEnd} />}
       {conditions.map((condition) => (
         <Chip key={condition.name} {...condition} canEnd={canEnd} />

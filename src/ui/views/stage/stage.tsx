@@ -64,7 +64,8 @@ export function Stage({
   const isByHand = usePlayground(({ view }) => view.world.byHand === true);
   const isTold = usePlayground(isToldByCard);
   const hasManualElections = usePlayground(({ view }) => view.world.manualElections === true) && !isTold && !isByHand;
-  const hasChips = !isGuided && (conditions.length > 0 || disks.length > 0 || hasManualElections);
+  const unhealed = useUnhealedNodes();
+  const hasChips = !isGuided && (conditions.length + disks.length + unhealed.length > 0 || hasManualElections);
   const hasDevices = usePlayground(({ clock }) => hasDeviceNames(clock));
   const isMap = usePlayground(({ view }) => prefersMap && (hasTools || view.world.regions !== undefined));
   const hasSwitch = usePlayground(({ view }) => view.world.regions !== undefined);
@@ -141,6 +142,7 @@ export function Stage({
           conditions={conditions}
           disks={disks}
           hasManualElections={hasManualElections}
+          unhealed={unhealed}
           canEnd={hasTools}
         />
       )}
@@ -151,6 +153,16 @@ export function Stage({
       )}
     </section>
   );
+}
+
+/** Only of the present, because the timeline does not hold what waits. */
+function useUnhealedNodes(): readonly string[] {
+  const names = usePlayground(({ clock, cursor }) =>
+    cursor === undefined
+      ? clock.real?.nodes.flatMap(({ id, awaitsHeal }) => (awaitsHeal ? [id] : [])).join()
+      : undefined,
+  );
+  return names === undefined || names === '' ? [] : names.split(',');
 }
 
 function useDiskConditions(): readonly DiskCondition[] {

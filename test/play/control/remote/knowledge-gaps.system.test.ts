@@ -96,7 +96,7 @@ it('faults from before the page attached are its initial state', async () => {
   await cluster.stop('n3');
   const page = await cluster.attach();
   await waitForLine(page, 'n3 is unreachable when the page attaches');
-  await waitForLine(page, 'Before the page attached: cut');
+  await waitForLine(page, 'Before the page reached n2: cut');
   await page.cut([{ from: 'n1', to: 'n3' }]);
   await waitForLine(page, 'You cut');
 });

@@ -127,7 +127,8 @@ export class EventIntake {
     if (!this.#known.applyReported(action)) return false;
     this.#otherTabs.noteAction(action);
     const hasChanged = this.#known.world !== before;
-    if (hasChanged && action.type === 'heal') this.#cuts.healHeldCuts(action.links ?? [], event.command);
+    const isOnLinks = action.type === 'cut' || action.type === 'heal';
+    if (isOnLinks && before !== undefined) this.#cuts.noteReported(action, before, event.command);
     return hasChanged;
   }
 }

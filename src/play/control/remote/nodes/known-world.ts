@@ -130,7 +130,9 @@ export class KnownWorld {
   /** Call it before the action changes the world. */
   toEvent(action: Action, reporter?: NodeConnection, command?: CommandTag): ActionEvent {
     if (regainsContact(action, this.#world)) return { type: 'action', action, isContact: true };
-    const isInitial = this.#initialState.includes(action) || (reporter?.hasReported === false && isLinkAction(action));
+    // A node that connects reports the faults that its links have already.
+    const isFound = reporter?.hasReported === false && isLinkAction(action) && command === undefined;
+    const isInitial = isFound || this.#initialState.includes(action);
     return { type: 'action', action, ...(isInitial ? { isInitial } : command && { command }) };
   }
 }

@@ -3,7 +3,6 @@ import type { Action } from '../../../../core/timeline/run/action.ts';
 import { describeLostTab } from '../../../../adapter/protocol/tab-requests.ts';
 import type { KnownWorld } from './known-world.ts';
 import type { LinkCuts } from './link-cuts.ts';
-import type { NodeCommands } from './node-commands.ts';
 import type { NodeConnections } from './node-connections.ts';
 import { DISCONNECT_GRACE_MS } from './node-liveness.ts';
 import type { OwnTab } from './own-tab.ts';
@@ -23,14 +22,12 @@ export class OtherTabs {
   readonly #knownTabs = new Set<NodeId>();
   readonly #known: KnownWorld;
   readonly #connections: NodeConnections;
-  readonly #commands: NodeCommands;
   readonly #cuts: LinkCuts;
   readonly #ownTab: OwnTab;
 
-  constructor(known: KnownWorld, connections: NodeConnections, commands: NodeCommands, cuts: LinkCuts, ownTab: OwnTab) {
+  constructor(known: KnownWorld, connections: NodeConnections, cuts: LinkCuts, ownTab: OwnTab) {
     this.#known = known;
     this.#connections = connections;
-    this.#commands = commands;
     this.#cuts = cuts;
     this.#ownTab = ownTab;
   }
@@ -103,10 +100,7 @@ export class OtherTabs {
     this.#activeTabs.add(node);
     this.addNodes([node]);
     this.#known.record({ type: 'revive', node });
-    // A new page of that tab has forgotten the cuts of its node.
-    const links = this.#cuts.listCutsFrom(node);
-    const restored =
-      links.length === 0 ? undefined : this.#commands.execute(relay, { type: 'cut', links }).catch(() => undefined);
+    const restored = this.#cuts.restoreTab(node, relay);
     // The page has missed earlier events, so it needs a state report.
     const askForReport = (): void => void this.#connections.send(relay, { type: 'report-state' });
     if (restored === undefined) askForReport();

@@ -78,6 +78,11 @@ export class PageContact {
     if (this.#hasLostAll(returned)) this.#regainedUs = this.#options.nowUs();
   }
 
+  /** Call it after {@link noteAnswer}. `sinceUs` is in microseconds since 1970. */
+  hasLostAllSince(sinceUs: number): boolean {
+    return this.#regainedUs >= sinceUs;
+  }
+
   /** Returns true if the page has lost its last node, and no answer has been noted since. `returned` has just answered. */
   #hasLostAll(returned?: NodeConnection): boolean {
     const all = [...this.#connections.byNode.values()];
