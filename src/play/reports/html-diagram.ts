@@ -6,7 +6,7 @@ import type { Excerpt } from '../../core/timeline/export/excerpt.ts';
 import { lengthOf, type Stretch } from '../narration/episodes/stretches.ts';
 import { estimateWidth } from '../../core/base/estimate-width.ts';
 import type { Report } from './report.ts';
-import { laterOutages } from '../narration/episodes/summary-words.ts';
+import { laterOutages } from '../narration/episodes/outage-summary.ts';
 import { toSpaced } from '../../core/timeline/view/spacing.ts';
 import { findMoveNumber, listMoves, toSpacedStretch } from '../../core/timeline/view/move-columns.ts';
 import { nameHandMessage } from './move-list.ts';

@@ -4,7 +4,7 @@ import { describeRow, type Excerpt, type Row } from '../../core/timeline/export/
 import type { Stretch } from '../narration/episodes/stretches.ts';
 import { findFinalLogs, type LogRow } from './final-logs.ts';
 import { createReport, type Report, type ToldEpisode } from './report.ts';
-import { laterOutages } from '../narration/episodes/summary-words.ts';
+import { laterOutages } from '../narration/episodes/outage-summary.ts';
 import { nameNode } from '../narration/names/report-names.ts';
 import { toSpaced } from '../../core/timeline/view/spacing.ts';
 import { listMoves } from '../../core/timeline/view/move-columns.ts';

@@ -187,8 +187,10 @@ describe('The export of a page that has lost a voter', () => {
   it('counts lost contact apart from stops and outages', () => {
     const text = write(seen, 'markdown');
     expect(text).toMatch(/Faults:\*\* lab-12 \(n3\) was down for the last [\d.]+ m?s\.\n/);
-    expect(text).toMatch(/Contact:\*\* \S+ \(n2\) was unreachable .* a leader committed 2 entries/);
-    expect(text).toContain('Outages:** The page saw none.');
+    expect(text).toMatch(/Contact:\*\* \S+ \(n2\) was unreachable for the last/);
+    expect(text).toMatch(
+      /Outages:\*\* For the last .* rule out an outage\. In that time a leader committed 2 entries\.\n/,
+    );
     expect(text).not.toContain('had that entry');
   });
 

@@ -82,8 +82,8 @@ it('does not say that a real leader crashed or that writes stopped, if the page 
   });
   const text = [...pieces].map((piece) => piece.text).join('');
   expect(text).toContain('n1, n2 and n3 were unreachable');
-  expect(text).toContain('The page saw none.');
-  expect(text).not.toMatch(/crash|Writes stopped|could commit/);
+  expect(text).toMatch(/Outages:\*\* For the last \d+\sms, the page heard too few nodes/);
+  expect(text).not.toMatch(/crash|Writes stopped|No new write|no working leader for/);
 });
 
 it('does not call a real node new when the page first learns of it', () => {

@@ -1,3 +1,4 @@
+import { timeOf } from '../../../core/timeline/events/event.ts';
 import type { Row } from '../../../core/timeline/export/excerpt.ts';
 import { lastInheritedIndex } from '../../../core/timeline/view/selectors.ts';
 import { isOverdue } from '../../../core/timeline/view/outside-faults.ts';
@@ -7,8 +8,11 @@ import { follow, isOpen, type Stretch } from './stretches.ts';
 
 /** A time in which the page heard too few nodes to tell whether a leader had a majority. It is no outage, and no proof against one. */
 export interface BlindSpot extends Stretch {
-  /** The new entries that a leader in sight committed meanwhile. */
-  commits?: number;
+  /** The highest terms that the page knew at its start and at its end. 0 if it knew none. */
+  firstTerm?: number;
+  lastTerm?: number;
+  /** The new entries that a leader committed meanwhile, the time of the last, and the longest wait for one. */
+  commits?: { readonly count: number; readonly lastUs: number; readonly longestGapUs: number };
 }
 
 /**
@@ -19,7 +23,11 @@ export function followBlindSpots(spots: BlindSpot[], view: View, noted: Noted, o
   const wasOpen = isOpen(spots);
   follow(spots, view.leadership.state === 'unknown', noted);
   const last = spots.at(-1);
-  if (view.hasHearing !== true || !wasOpen || last?.end === undefined) return;
+  if (last === undefined || wasOpen === isOpen(spots)) return;
+  const term = Math.max(0, ...Object.values(view.nodes).map((node) => node.term));
+  last.firstTerm ??= term;
+  last.lastTerm = term;
+  if (view.hasHearing !== true || !wasOpen) return;
   last.end = { ...noted, atUs: Math.min(noted.atUs, outageUs) };
   if (!isOverdue(view.world, '', last.end.atUs - last.start.atUs)) spots.pop();
 }
@@ -34,5 +42,23 @@ export function countCommits(
   const leader = spot && row.after.nodes[row.event.actor];
   if (spot === undefined || leader === undefined) return;
   const oldIndex = termAt(leader, from + 1) === leader.term ? from : Math.max(from, lastInheritedIndex(leader));
-  spot.commits = (spot.commits ?? 0) + Math.max(0, commitIndex - oldIndex);
+  const { count, lastUs, longestGapUs } = spot.commits ?? { count: 0, lastUs: spot.start.atUs, longestGapUs: 0 };
+  const atUs = timeOf(row.event);
+  // A late event can tell of a commit before the blind spot.
+  if (commitIndex <= oldIndex || atUs < spot.start.atUs) return;
+  spot.commits = {
+    count: count + commitIndex - oldIndex,
+    lastUs: Math.max(lastUs, atUs),
+    longestGapUs: Math.max(longestGapUs, atUs - lastUs),
+  };
+}
+
+/** The longest part of a blind spot without a known commit. An open one lasts until `endUs`. */
+export function findLongestGapUs({ start, end, commits }: BlindSpot, endUs: number): number {
+  return Math.max(commits?.longestGapUs ?? 0, (end?.atUs ?? endUs) - (commits?.lastUs ?? start.atUs));
+}
+
+/** Returns true if the page came back to a later term. Only an election begins a term (§5.1). */
+export function hasLaterTerm({ end, firstTerm = 0, lastTerm = 0 }: BlindSpot): boolean {
+  return end !== undefined && firstTerm > 0 && lastTerm > firstTerm;
 }

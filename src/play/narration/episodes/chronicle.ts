@@ -114,7 +114,7 @@ export class ChronicleWriter {
       heartbeats: 0,
     };
     const start = { index: firstIndex, atUs: fromUs };
-    follow(this.chronicle.blindSpots, before.leadership.state === 'unknown', start);
+    followBlindSpots(this.chronicle.blindSpots, before, start);
     this.#followWorld(before, start);
     for (const { requestId, client, operation, submittedUs, outcome } of before.requests) {
       if (outcome !== undefined) continue;

@@ -7,7 +7,7 @@ import { describeTime } from './episode-time.ts';
 import type { Episode } from './episodes.ts';
 import { MAX_NAMED_REQUESTS } from './request-counts.ts';
 import { nameCount } from './request-titles.ts';
-import { nameLeaderless, nameNode, nameRequest, stopsWrites } from '../names/report-names.ts';
+import { nameNode, nameRequest, stopsWrites } from '../names/report-names.ts';
 import { type Fact, listFacts } from '../facts/fact.ts';
 import { wordingOf } from '../words/fact-words.ts';
 import { type EpisodeContext, labelEpisode, listActions, titleOf } from './episode-titles.ts';
@@ -145,7 +145,7 @@ function tellOpenOutage({ outages, endIndex, after }: Episode, context: EpisodeC
   // By hand such a leader only waits for the next moves.
   if (after.world.byHand === true && after.leadership.state === 'leader') return undefined;
   if (context.isOngoing) return tellOngoingOutage(after, context);
-  if (context.provenance.origin === 'real') return `${nameLeaderless(context)} at the end.`;
+  if (context.provenance.origin === 'real') return 'The page saw no working leader at the end.';
   const isPlain = stopsWrites(context);
   if (after.leadership.state === 'no-quorum') {
     if (context.provenance.origin !== 'simulator') return 'No node was known to reach a majority of the voters.';

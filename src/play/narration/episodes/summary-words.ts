@@ -25,22 +25,12 @@ import {
   wordsOf,
 } from './action-titles.ts';
 import type { Chronicle, NotedAction, NotedRequest, Stop } from './chronicle.ts';
-import {
-  listNodes,
-  reportMoment,
-  nameLeaderless,
-  nameQuorum,
-  nameRequest,
-  stopsWrites,
-  timesOf,
-} from '../names/report-names.ts';
-import { type Outage, saysNothing } from './outage-writer.ts';
+import { listNodes, reportMoment, nameRequest, timesOf } from '../names/report-names.ts';
+import { laterOutages, tellOutages } from './outage-summary.ts';
+import { tellStretches } from './stretch-words.ts';
 import { lengthOf, type Stretch } from './stretches.ts';
-import type { Doubts } from '../../../core/timeline/events/outage-types.ts';
 import { listPending, resolveUnanswered, type WriteFates } from './write-fates.ts';
 import { listFacts } from '../facts/fact.ts';
-import { markDoubts } from '../../../core/timeline/describe/words.ts';
-import { ESTIMATE_MEANING } from '../words/outage-words.ts';
 
 /** The first screen of a report: what failed, for how long, and whether a write was lost. */
 export interface Summary {
@@ -77,14 +67,6 @@ export function summarize(chronicle: Chronicle, fates: WriteFates, excerpt: Exce
       { subject: 'Checks', text: tellChecks(chronicle, excerpt), isBroken },
     ],
   };
-}
-
-/** The outages after the wait for the first leader, and the part of that wait after a setback. */
-export function laterOutages({ outages, after }: Chronicle): readonly Outage[] {
-  return outages.flatMap((one): Outage | readonly Outage[] => {
-    if (one.isFirstWait === true) return one.setback === undefined ? [] : { start: one.setback, end: one.end };
-    return saysNothing(one, after) ? [] : one;
-  });
 }
 
 function titlesOf(
@@ -180,14 +162,11 @@ function nameCalm(chronicle: Chronicle, { knowsRoles, provenance }: Excerpt): st
   if (removed > 0) return `${removed === 1 ? 'a node was' : `${removed} nodes were`} removed and shut down`;
   if (!knowsRoles) return 'nodes exchanged messages';
   if (elections.length > 1) return `${countOf(elections.length)} leaders were elected`;
-  if (provenance.origin === 'real') {
-    if (chronicle.after.leadership.state !== 'leader') return 'the page saw no working leader at the end';
-    return laterOutages(chronicle).length > 0
-      ? 'the page saw no working leader for a time'
-      : 'the page saw no node fail';
-  }
+  const hasLeader = chronicle.after.leadership.state === 'leader';
+  if (provenance.origin === 'real' && !hasLeader) return 'the page saw no working leader at the end';
   if (laterOutages(chronicle).length > 0) return 'the cluster had an outage';
-  if (chronicle.after.leadership.state !== 'leader') return 'no leader was elected yet';
+  if (provenance.origin === 'real') return 'the page saw no node fail';
+  if (!hasLeader) return 'no leader was elected yet';
   return provenance.origin === 'program' ? 'the cluster kept its leader' : 'no node failed';
 }
 
@@ -196,19 +175,6 @@ function nameStops(stops: readonly Stop[]): string {
   const [nodes, were] = count === 1 ? ['a node', 'was'] : [`${count} nodes`, 'were'];
   if (stops.every(({ state }) => state === 'halted')) return `${nodes} halted`;
   return `${nodes} ${were} stopped`;
-}
-
-/** `nameCount` words the number of several stretches. */
-function tellStretches(stretches: readonly Stretch[], endUs: number, doubts: Doubts = {}, nameCount = timesOf): string {
-  const total = markDoubts(durationOf(stretches.reduce((sum, one) => sum + lengthOf(one, endUs), 0)), doubts);
-  const isOpen = stretches.some(({ end }) => end === undefined);
-  if (stretches.every(({ start }) => start.atUs >= endUs)) return 'at the end';
-  if (stretches.length === 1) {
-    return isOpen && (doubts.isEstimate ?? doubts.isLowerBound) === undefined
-      ? `for the last ${total}`
-      : `for ${total}`;
-  }
-  return `${nameCount(stretches.length)}, for ${total} in total`;
 }
 
 /** The most sentences about stopped nodes. Beyond it the stops are counted. */
@@ -256,10 +222,9 @@ function tellStops(stops: readonly Stop[], verb: string, excerpt: Excerpt): stri
 }
 
 /** Undefined if the page reached all running nodes all the time. */
-function tellContact({ stops, blindSpots, after }: Chronicle, excerpt: Excerpt): string | undefined {
+function tellContact({ stops, after }: Chronicle, excerpt: Excerpt): string | undefined {
   const losses = stops.filter(isLostContact);
   if (losses.length === 0) return undefined;
-  const commits = blindSpots.reduce((sum, spot) => sum + (spot.commits ?? 0), 0);
   const absent = losses.filter(({ isInitial }) => isInitial).map(({ node }) => node);
   const later = losses.filter(({ isInitial }) => !isInitial);
   const sentences = [
@@ -269,9 +234,6 @@ function tellContact({ stops, blindSpots, after }: Chronicle, excerpt: Excerpt):
       after.hasHearing !== true &&
       'The page can take several seconds to notice a silence, so it may have begun earlier.',
     'An unreachable node may have kept running, and the page itself may have been offline.',
-    blindSpots.length > 0 && `The leader or its majority was out of sight ${tellStretches(blindSpots, excerpt.toUs)}.`,
-    commits > 0 &&
-      `Meanwhile a leader committed ${pluralize(commits, 'entry', 'entries')}, so it had a majority ${after.hasHearing === true ? 'for a part of that time at least' : 'then'}.`,
   ];
   return sentences.filter((sentence) => sentence !== false).join(' ');
 }
@@ -338,62 +300,6 @@ function isInstant(index: number, stretches: readonly Stretch[]): boolean {
   return stretches.some((one) => one.start.index === index && !hasLasted(one));
 }
 
-function tellOutages(chronicle: Chronicle, excerpt: Excerpt): string {
-  const { toUs, knowsRoles } = excerpt;
-  const { origin } = excerpt.provenance;
-  const isPlain = stopsWrites(excerpt);
-  if (!knowsRoles) return 'Unknown, because the file does not say which nodes led.';
-  const later = laterOutages(chronicle);
-  const first = chronicle.outages.find(({ isFirstWait }) => isFirstWait === true);
-  if (first !== undefined && first.end === undefined) {
-    const what = isPlain ? 'No leader could commit a write' : 'No leader was seen to be ready with a majority';
-    return `${what} in the whole ${durationOf(lengthOf(first, toUs))}.`;
-  }
-  // The first outage of a real cluster is only the wait for its first reports.
-  const start =
-    first?.end && origin === 'simulator' ? `The first leader was ready at ${reportMoment(first.end.atUs)}. ` : '';
-  const view = origin === 'real' ? 'As far as the events show, ' : '';
-  if (later.length === 0) {
-    const hasPart = chronicle.outages.some(({ isLowerBound }) => isLowerBound);
-    if (hasPart) return 'The page saw only a moment of one, because it had lost contact.';
-    if (chronicle.blindSpots.length > 0) return 'The page saw none. It can have missed one while it had lost contact.';
-    const terms = new Set(
-      [...excerpt.spans.values()].flat().flatMap(({ role, term }) => (role === 'leader' ? term : [])),
-    );
-    // A busy node can drop the events of its election.
-    if (origin === 'real' && terms.size > 1) return 'The page saw none, but it saw leaders of several terms.';
-    const quorum = nameQuorum(excerpt);
-    const kept = start === '' ? `a leader kept its ${quorum} once there was one.` : `it kept its ${quorum}.`;
-    return start + capitalize(view + (first === undefined ? `a leader had a ${quorum} all the time.` : kept));
-  }
-  const subject = isPlain ? 'Writes stopped' : nameLeaderless(excerpt);
-  const longestUs = later.reduce((most, one) => Math.max(most, lengthOf(one, toUs)), 0);
-  const isOpen = later.at(-1)?.end === undefined;
-  const once = later.length === 1 && !isOpen && isPlain ? 'once, ' : '';
-  const hasBlindSpot =
-    chronicle.after.hasHearing === true &&
-    (chronicle.blindSpots.length > 0 || chronicle.outages.some(({ isLowerBound }) => isLowerBound));
-  const doubts: Doubts = {
-    ...(later.some(({ isEstimate }) => isEstimate) && { isEstimate: true }),
-    ...(later.some(({ isLowerBound }) => isLowerBound) && { isLowerBound: true }),
-  };
-  const meaning = doubts.isEstimate === true ? ` ${ESTIMATE_MEANING}` : '';
-  // An outage of which the page saw only a part can be longer than the longest.
-  const length = markDoubts(durationOf(longestUs), {
-    isEstimate: later.some((one) => one.isEstimate === true && lengthOf(one, toUs) === longestUs),
-    isLowerBound: doubts.isLowerBound,
-  });
-  const longest =
-    later.length > 1 ? ` The longest outage${hasBlindSpot ? ' that the page saw' : ''} took ${length}.` : '';
-  const missed = hasBlindSpot ? ' The page can have missed one while it had lost contact.' : '';
-  const open = isOpen ? ` ${later.length > 1 ? 'The last one' : 'The outage'} was not over at the end.` : '';
-  const early =
-    first?.setback === undefined
-      ? ''
-      : ` ${later.length > 1 ? 'The first one' : 'The outage'} began before any leader was ready.`;
-  return `${subject} ${once}${tellStretches(later, toUs, doubts)}.${longest}${early}${open}${missed}${meaning}`;
-}
-
 function tellWrites(fates: WriteFates, chronicle: Chronicle, excerpt: Excerpt): string {
   const { kept, lost, unproven, refused, unanswered, pendingCommitted, pendingOverwritten, pending } = fates;
   const { provenance } = excerpt;
@@ -425,7 +331,10 @@ function tellWrites(fates: WriteFates, chronicle: Chronicle, excerpt: Excerpt): 
       (hasAllRequests(provenance) ? 'No client sent a write.' : 'The events show no write of a client.'),
     logged > 0 &&
       `The page saw the nodes apply ${pluralize(logged, 'committed write')}, counting all clients and their retries.`,
-    provenance.origin === 'real' && 'Other clients of a real cluster can have sent writes that the events do not show.',
+    // Only the verdict on acknowledged writes can be mistaken for one on all writes.
+    provenance.origin === 'real' &&
+      acknowledged > 0 &&
+      'Other clients of a real cluster can have sent writes that the events do not show.',
   ];
   return sentences.filter((sentence) => sentence !== false).join(' ');
 }

@@ -43,7 +43,7 @@ export function stopsWrites({ provenance, config }: Source): boolean {
 
 /** Names an outage that is not known to stop all writes. */
 export function nameLeaderless(excerpt: Source): string {
-  if (excerpt.provenance.origin === 'real') return 'The page saw no working leader';
+  if (excerpt.provenance.origin === 'real') return 'The cluster had no working leader';
   return `No leader was ready with a ${nameQuorum(excerpt)}`;
 }
 

@@ -3,7 +3,7 @@ import { drawInteger, pickSome } from '../../../../src/core/sim/fuzz/draw.ts';
 import { excerptOf } from '../../../../src/core/timeline/export/excerpt.ts';
 import { Timeline } from '../../../../src/core/timeline/timeline.ts';
 import { isHeartbeat } from '../../../../src/core/timeline/view/step.ts';
-import { laterOutages } from '../../../../src/play/narration/episodes/summary-words.ts';
+import { laterOutages } from '../../../../src/play/narration/episodes/outage-summary.ts';
 import { captionOf } from '../../../../src/play/narration/moment/caption.ts';
 import { createReport, type Report } from '../../../../src/play/reports/report.ts';
 import { narratedOf } from '../../../support/narrated.ts';

@@ -12,7 +12,8 @@ export interface Claim extends Span {
   readonly isLongest: boolean;
 }
 
-const ABOUT_OUTAGES = /no working leader|longest outage|writes stopped|stopped all writes|no new write could commit/i;
+const ABOUT_OUTAGES =
+  /no working leader|longest outage|saw \d+ outages|writes stopped|stopped all writes|no new write could commit/i;
 const DURATION = /(\d[\d,]*(?:\.\d+)?) (ms|s)\b/;
 
 /** Returns the first duration in the text. */

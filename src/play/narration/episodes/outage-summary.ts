@@ -1,0 +1,125 @@
+import { capitalize, durationOf, pluralize } from '../../../core/base/text.ts';
+import { markDoubts } from '../../../core/timeline/describe/words.ts';
+import type { Doubts } from '../../../core/timeline/events/outage-types.ts';
+import type { Excerpt } from '../../../core/timeline/export/excerpt.ts';
+import { nameLeaderless, nameQuorum, reportMoment, stopsWrites } from '../names/report-names.ts';
+import { ESTIMATE_MEANING } from '../words/outage-words.ts';
+import { type BlindSpot, findLongestGapUs, hasLaterTerm } from './blind-spots.ts';
+import type { Chronicle } from './chronicle.ts';
+import { type Outage, saysNothing } from './outage-writer.ts';
+import { tellStretches, tellTotal } from './stretch-words.ts';
+import { lengthOf } from './stretches.ts';
+
+/** Sentences about the outages or the blind spots. They begin with the longest. */
+interface Passage {
+  readonly text: string;
+  /** The longest time in them without a known commit. */
+  readonly longestUs: number;
+}
+
+/** The outages after the wait for the first leader, and the part of that wait after a setback. */
+export function laterOutages({ outages, after }: Chronicle): readonly Outage[] {
+  return outages.flatMap((one): Outage | readonly Outage[] => {
+    if (one.isFirstWait === true) return one.setback === undefined ? [] : { start: one.setback, end: one.end };
+    return saysNothing(one, after) ? [] : one;
+  });
+}
+
+/**
+ * The line "Outages" of a report. It begins with the longest time without a known commit, because a reader would take a short
+ * outage for the worst that happened, although a long blind spot can hide a longer one.
+ */
+export function tellOutages(chronicle: Chronicle, excerpt: Excerpt): string {
+  const { toUs, knowsRoles } = excerpt;
+  if (!knowsRoles) return 'Unknown, because the file does not say which nodes led.';
+  const first = chronicle.outages.find(({ isFirstWait }) => isFirstWait === true);
+  if (first !== undefined && first.end === undefined) {
+    const what = stopsWrites(excerpt)
+      ? 'No leader could commit a write'
+      : 'No leader was seen to be ready with a majority';
+    return `${what} in the whole ${durationOf(lengthOf(first, toUs))}.`;
+  }
+  const seen = tellSeenOutages(chronicle, first, excerpt);
+  const blind = tellBlindSpots(chronicle.blindSpots, toUs);
+  if (blind === undefined) return seen?.text ?? tellNoOutage(chronicle, first, excerpt);
+  if (seen === undefined) return hasGlimpse(chronicle) ? `${blind.text} ${GLIMPSE}` : blind.text;
+  return blind.longestUs > seen.longestUs ? `${blind.text} ${seen.text}` : `${seen.text} ${blind.text}`;
+}
+
+const GLIMPSE = 'The page saw only a moment of an outage, because it lacked events.';
+
+function hasGlimpse({ outages }: Chronicle): boolean {
+  return outages.some(({ isLowerBound }) => isLowerBound);
+}
+
+function tellNoOutage(chronicle: Chronicle, first: Outage | undefined, excerpt: Excerpt): string {
+  const { origin } = excerpt.provenance;
+  if (hasGlimpse(chronicle)) return GLIMPSE;
+  const terms = new Set(
+    [...excerpt.spans.values()].flat().flatMap(({ role, term }) => (role === 'leader' ? term : [])),
+  );
+  // A busy node can drop the events of its election.
+  if (origin === 'real' && terms.size > 1) return 'The page saw none, but it saw leaders of several terms.';
+  // The first outage of a real cluster is only the wait for its first reports.
+  const start =
+    first?.end && origin === 'simulator' ? `The first leader was ready at ${reportMoment(first.end.atUs)}. ` : '';
+  const view = origin === 'real' ? 'As far as the events show, ' : '';
+  const quorum = nameQuorum(excerpt);
+  const kept = start === '' ? `a leader kept its ${quorum} once there was one.` : `it kept its ${quorum}.`;
+  return start + capitalize(view + (first === undefined ? `a leader had a ${quorum} all the time.` : kept));
+}
+
+function tellSeenOutages(chronicle: Chronicle, first: Outage | undefined, excerpt: Excerpt): Passage | undefined {
+  const { toUs } = excerpt;
+  const later = laterOutages(chronicle);
+  if (later.length === 0) return undefined;
+  const isPlain = stopsWrites(excerpt);
+  const hasSeveral = later.length > 1;
+  const isOpen = later.at(-1)?.end === undefined;
+  const longestUs = later.reduce((most, one) => Math.max(most, lengthOf(one, toUs)), 0);
+  const doubts: Doubts = {
+    ...(later.some(({ isEstimate }) => isEstimate) && { isEstimate: true }),
+    ...(later.some(({ isLowerBound }) => isLowerBound) && { isLowerBound: true }),
+  };
+  // An outage of which the page saw only a part can be longer than the longest.
+  const length = markDoubts(durationOf(longestUs), {
+    isEstimate: later.some((one) => one.isEstimate === true && lengthOf(one, toUs) === longestUs),
+    isLowerBound: doubts.isLowerBound,
+  });
+  const mayLackOne = chronicle.blindSpots.length > 0 || hasGlimpse(chronicle);
+  const longest = hasSeveral && `The longest outage${mayLackOne ? ' that the page saw' : ''} took ${length}.`;
+  const subject = isPlain ? `Writes stopped${hasSeveral || isOpen ? '' : ' once,'}` : nameLeaderless(excerpt);
+  const sentences = [
+    ...(hasSeveral && excerpt.provenance.origin === 'real'
+      ? [longest, `The page saw ${pluralize(later.length, 'outage')}, of ${tellTotal(later, toUs, doubts)} in total.`]
+      : [`${subject} ${tellStretches(later, toUs, doubts)}.`, longest]),
+    first?.setback !== undefined && `${hasSeveral ? 'The first one' : 'The outage'} began before any leader was ready.`,
+    isOpen && `${hasSeveral ? 'The last one' : 'The outage'} was not over at the end.`,
+    doubts.isEstimate === true && ESTIMATE_MEANING,
+  ];
+  return { text: sentences.filter((sentence) => sentence !== false).join(' '), longestUs };
+}
+
+function tellBlindSpots(spots: readonly BlindSpot[], toUs: number): Passage | undefined {
+  const [worst, ...others] = [...spots].sort(
+    (one, other) => findLongestGapUs(other, toUs) - findLongestGapUs(one, toUs),
+  );
+  if (worst === undefined) return undefined;
+  const { commits } = worst;
+  const question = commits === undefined ? 'tell whether writes could commit' : 'rule out an outage';
+  const election = 'came back to a later term, so an election took place.';
+  const sentences = [
+    `${capitalize(tellStretches([worst], toUs))}, the page heard too few nodes to ${question}.`,
+    hasLaterTerm(worst) && `It ${election}`,
+    commits !== undefined && `In that time a leader committed ${pluralize(commits.count, 'entry', 'entries')}.`,
+    others.length > 0 &&
+      `The page had ${pluralize(others.length, 'other blind spot')}, of ${tellTotal(others, toUs)}${others.length > 1 ? ' in total' : ''}.`,
+    !hasLaterTerm(worst) &&
+      others.some(hasLaterTerm) &&
+      `After ${others.length > 1 ? 'one of them' : 'that one'} it ${election}`,
+  ];
+  return {
+    text: sentences.filter((sentence) => sentence !== false).join(' '),
+    longestUs: findLongestGapUs(worst, toUs),
+  };
+}
