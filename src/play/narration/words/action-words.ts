@@ -198,7 +198,7 @@ function tellUnhealed({ view, name }: Now, heal: Action): Line | undefined {
   const nodes = listUnhealedNodes(view.world, heal);
   if (nodes.length === 0) return undefined;
   return {
-    text: `The heal has not reached ${listed(nodes.map(name))}, which this page cannot reach.`,
+    text: `This page cannot reach ${listed(nodes.map(name))}, so the links from there stay cut.`,
     why: ['Each node holds the cuts of its own links, so these stay cut until it gets the heal.'],
     holds: (later) => listUnhealedNodes(later.view.world, heal).length === nodes.length,
   };

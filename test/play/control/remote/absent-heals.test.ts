@@ -5,6 +5,12 @@ import type { CommandTag } from '../../../../src/core/timeline/events/command-ta
 import type { Action } from '../../../../src/core/timeline/run/action.ts';
 import { defaultRunConfig } from '../../../../src/core/timeline/run/run.ts';
 import { RemoteCluster } from '../../../../src/play/control/remote/remote-cluster.ts';
+import { provenanceOf } from '../../../../src/core/check/run-checker.ts';
+import { excerptOf } from '../../../../src/core/timeline/export/excerpt.ts';
+import { captionOf } from '../../../../src/play/narration/moment/caption.ts';
+import { createReport } from '../../../../src/play/reports/report.ts';
+import { narrateEvents } from '../../../support/narrated.ts';
+import { finish } from '../../../support/reported.ts';
 import { eventBodies } from '../../../core/timeline/samples.ts';
 import { FakeSocket } from './fake-socket.ts';
 
@@ -134,6 +140,29 @@ it.each([
   for (const page of [a, b]) {
     expect([await page.read(), await page.countToldCuts(), page.notices]).toEqual([{ cuts: 0, waiting: [] }, 1, []]);
   }
+});
+
+it('the network is told as repaired only when the heal has arrived', async () => {
+  const { page, act } = await open('a');
+  const tell = async () => {
+    const { clock } = await page.status();
+    const narrated = narrateEvents(await page.events(), { ...defaultRunConfig, nodes: 3 }, clock.nowUs);
+    const excerpt = excerptOf(narrated.timeline, {}, { seed: 0, provenance: provenanceOf(clock) });
+    const titles = finish(createReport(excerpt)).episodes.map(({ title }) => title);
+    return {
+      caption: captionOf({ ...narrated, clock }).text,
+      titles: titles.filter((title) => /heal|repair/.test(title)),
+    };
+  };
+  await act(isolate);
+  await hide([nodes[2]], ['a']);
+  await act(heal);
+  expect(await tell()).toEqual({
+    caption: 'This page cannot reach n3, so the links from there stay cut.',
+    titles: ['A heal does not reach n3'],
+  });
+  await hide([nodes[2]], []);
+  expect((await tell()).titles).toEqual(['A heal does not reach n3', 'The network is repaired']);
 });
 
 it('a heal reaches a node whose absence the page had not noticed yet', async () => {
