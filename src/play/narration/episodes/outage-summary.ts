@@ -10,13 +10,6 @@ import { type Outage, saysNothing } from './outage-writer.ts';
 import { tellStretches, tellTotal } from './stretch-words.ts';
 import { lengthOf } from './stretches.ts';
 
-/** Sentences about the outages or the blind spots. They begin with the longest. */
-interface Passage {
-  readonly text: string;
-  /** The longest time in them without a known commit. */
-  readonly longestUs: number;
-}
-
 /** The outages after the wait for the first leader, and the part of that wait after a setback. */
 export function laterOutages({ outages, after }: Chronicle): readonly Outage[] {
   return outages.flatMap((one): Outage | readonly Outage[] => {
@@ -39,11 +32,18 @@ export function tellOutages(chronicle: Chronicle, excerpt: Excerpt): string {
       : 'No leader was seen to be ready with a majority';
     return `${what} in the whole ${durationOf(lengthOf(first, toUs))}.`;
   }
-  const seen = tellSeenOutages(chronicle, first, excerpt);
-  const blind = tellBlindSpots(chronicle.blindSpots, toUs);
-  if (blind === undefined) return seen?.text ?? tellNoOutage(chronicle, first, excerpt);
-  if (seen === undefined) return hasGlimpse(chronicle) ? `${blind.text} ${GLIMPSE}` : blind.text;
-  return blind.longestUs > seen.longestUs ? `${blind.text} ${seen.text}` : `${seen.text} ${blind.text}`;
+  const { blindSpots } = chronicle;
+  const longestUs = findLongestUs(laterOutages(chronicle), toUs);
+  const isSecond = blindSpots.some((spot) => findLongestGapUs(spot, toUs) > longestUs);
+  const seen = tellSeenOutages(chronicle, first, excerpt, isSecond);
+  const blind = tellBlindSpots(blindSpots, toUs);
+  if (blind === undefined) return seen ?? tellNoOutage(chronicle, first, excerpt);
+  if (seen === undefined) return hasGlimpse(chronicle) ? `${blind} ${GLIMPSE}` : blind;
+  return isSecond ? `${blind} ${seen}` : `${seen} ${blind}`;
+}
+
+function findLongestUs(outages: readonly Outage[], toUs: number): number {
+  return outages.reduce((most, one) => Math.max(most, lengthOf(one, toUs)), 0);
 }
 
 const GLIMPSE = 'The page saw only a moment of an outage, because it lacked events.';
@@ -69,14 +69,20 @@ function tellNoOutage(chronicle: Chronicle, first: Outage | undefined, excerpt: 
   return start + capitalize(view + (first === undefined ? `a leader had a ${quorum} all the time.` : kept));
 }
 
-function tellSeenOutages(chronicle: Chronicle, first: Outage | undefined, excerpt: Excerpt): Passage | undefined {
+/** `isSecond`: these sentences follow those of a blind spot, and must not read as the length of its election. */
+function tellSeenOutages(
+  chronicle: Chronicle,
+  first: Outage | undefined,
+  excerpt: Excerpt,
+  isSecond: boolean,
+): string | undefined {
   const { toUs } = excerpt;
   const later = laterOutages(chronicle);
   if (later.length === 0) return undefined;
   const isPlain = stopsWrites(excerpt);
   const hasSeveral = later.length > 1;
   const isOpen = later.at(-1)?.end === undefined;
-  const longestUs = later.reduce((most, one) => Math.max(most, lengthOf(one, toUs)), 0);
+  const longestUs = findLongestUs(later, toUs);
   const doubts: Doubts = {
     ...(later.some(({ isEstimate }) => isEstimate) && { isEstimate: true }),
     ...(later.some(({ isLowerBound }) => isLowerBound) && { isLowerBound: true }),
@@ -92,20 +98,21 @@ function tellSeenOutages(chronicle: Chronicle, first: Outage | undefined, excerp
   const sentences = [
     ...(hasSeveral && excerpt.provenance.origin === 'real'
       ? [longest, `The page saw ${pluralize(later.length, 'outage')}, of ${tellTotal(later, toUs, doubts)} in total.`]
-      : [`${subject} ${tellStretches(later, toUs, doubts)}.`, longest]),
+      : [`${isSecond ? 'The page also saw an outage' : subject} ${tellStretches(later, toUs, doubts)}.`, longest]),
     first?.setback !== undefined && `${hasSeveral ? 'The first one' : 'The outage'} began before any leader was ready.`,
     isOpen && `${hasSeveral ? 'The last one' : 'The outage'} was not over at the end.`,
     doubts.isEstimate === true && ESTIMATE_MEANING,
   ];
-  return { text: sentences.filter((sentence) => sentence !== false).join(' '), longestUs };
+  return sentences.filter((sentence) => sentence !== false).join(' ');
 }
 
-function tellBlindSpots(spots: readonly BlindSpot[], toUs: number): Passage | undefined {
+function tellBlindSpots(spots: readonly BlindSpot[], toUs: number): string | undefined {
   const [worst, ...others] = [...spots].sort(
     (one, other) => findLongestGapUs(other, toUs) - findLongestGapUs(one, toUs),
   );
   if (worst === undefined) return undefined;
   const { commits } = worst;
+  const otherCommits = others.reduce((sum, spot) => sum + (spot.commits?.count ?? 0), 0);
   const question = commits === undefined ? 'tell whether writes could commit' : 'rule out an outage';
   const election = 'came back to a later term, so an election took place.';
   const sentences = [
@@ -113,13 +120,10 @@ function tellBlindSpots(spots: readonly BlindSpot[], toUs: number): Passage | un
     hasLaterTerm(worst) && `It ${election}`,
     commits !== undefined && `In that time a leader committed ${pluralize(commits.count, 'entry', 'entries')}.`,
     others.length > 0 &&
-      `The page had ${pluralize(others.length, 'other blind spot')}, of ${tellTotal(others, toUs)}${others.length > 1 ? ' in total' : ''}.`,
+      `The page had ${pluralize(others.length, 'other blind spot')}, of ${tellTotal(others, toUs)}${others.length > 1 ? ' in total' : ''}${otherCommits > 0 ? `, in which a leader committed ${pluralize(otherCommits, 'entry', 'entries')}` : ''}.`,
     !hasLaterTerm(worst) &&
       others.some(hasLaterTerm) &&
-      `After ${others.length > 1 ? 'one of them' : 'that one'} it ${election}`,
+      `After ${others.length > 1 ? 'one of them' : 'that one'} the page ${election}`,
   ];
-  return {
-    text: sentences.filter((sentence) => sentence !== false).join(' '),
-    longestUs: findLongestGapUs(worst, toUs),
-  };
+  return sentences.filter((sentence) => sentence !== false).join(' ');
 }

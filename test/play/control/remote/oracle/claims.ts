@@ -13,7 +13,7 @@ export interface Claim extends Span {
 }
 
 const ABOUT_OUTAGES =
-  /no working leader|longest outage|saw \d+ outages|writes stopped|stopped all writes|no new write could commit/i;
+  /no working leader|longest outage|saw (?:an|\d+) outage|writes stopped|stopped all writes|no new write could commit/i;
 const DURATION = /(\d[\d,]*(?:\.\d+)?) (ms|s)\b/;
 
 /** Returns the first duration in the text. */

@@ -35,7 +35,7 @@ it('a summary puts a long blind spot and its election before a short outage', as
   });
   transfer(run);
   expect(await tellOutages({ run, faults: 'commands', troubles })).toBe(
-    `${BLIND} It came back to a later term, so an election took place. The cluster had no working leader for N ms.`,
+    `${BLIND} It came back to a later term, so an election took place. The page also saw an outage for N ms.`,
   );
 });
 
@@ -55,7 +55,7 @@ it('a summary tells of the election in a blind spot that is not the longest', as
     }),
   ];
   expect(await tellOutages({ run, faults: 'commands', troubles })).toBe(
-    `${BLIND} The page had 1 other blind spot, of N s. After that one it came back to a later term, so an election took place.`,
+    `${BLIND} The page had 1 other blind spot, of N s. After that one the page came back to a later term, so an election took place.`,
   );
 });
 
