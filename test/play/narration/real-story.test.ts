@@ -65,7 +65,7 @@ it('titles a pulled cable during Slow motion by its new leader', () => {
   expect(titles).toEqual([
     'A leader was elected',
     'Slow motion begins',
-    expect.stringMatching(/takes over; lectern \(n1\) becomes unreachable$/),
+    expect.stringMatching(/^lectern \(n1\) becomes unreachable; .* takes over$/),
   ]);
 });
 

@@ -1,5 +1,5 @@
 import { canTalk } from '../../account/network.ts';
-import { isVoter } from '../../../core/raft/types.ts';
+import { isVoter, type NodeId } from '../../../core/raft/types.ts';
 import { type EventBody, timeOf } from '../../../core/timeline/events/event.ts';
 import { isReload } from '../../../core/timeline/describe/action-groups.ts';
 import { continuesPowerFailure } from '../../../core/timeline/describe/joined-actions.ts';
@@ -20,6 +20,8 @@ export interface Cut {
    * their members change, or their nodes report that connections are lost or back.
    */
   readonly cause: 'start' | 'action' | 'request' | 'election' | 'members' | 'connections';
+  /** Set if it begins with the end of this node's stream. */
+  silentNode?: NodeId;
   readonly index: number;
   readonly fromUs: number;
   /** When its first event happened. That is before `fromUs` if the event was late. */
@@ -124,6 +126,7 @@ export class EpisodeCutter {
       if (this.#current.index === index) this.cuts.pop();
       const [fromUs, startedUs] = [event.atUs, timeOf(event)];
       this.#current = { cause, index, fromUs, startedUs, before: row.before, settledUs: startedUs, events: 0, outages };
+      if (cause === 'connections' && body.type === 'stream-changed') this.#current.silentNode = event.actor;
       this.cuts.push(this.#current);
     }
     if (step !== undefined && body.type === 'configuration-changed') {

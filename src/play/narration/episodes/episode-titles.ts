@@ -56,7 +56,7 @@ function nameRealChange(episode: Episode, context: EpisodeContext): string | und
     if (winners === undefined || contacts.length === 0) return nameChange(episode, context);
     const lost = contacts.flatMap(({ node, isLoss }) => (isLoss ? [node] : []));
     const verb = new Set(lost).size === 1 ? 'becomes' : 'become';
-    return lost.length === 0 ? winners : `${winners}; ${listNodes(context, lost, 4)} ${verb} unreachable`;
+    return lost.length === 0 ? winners : `${listNodes(context, lost, 4)} ${verb} unreachable; ${winners}`;
   }
   const actions = episode.actions.filter(
     ({ action, before }) => action.type !== 'start-node' && findContactChange(action, before) === undefined,
@@ -150,7 +150,7 @@ function nameUnrest({ facts, outages }: Episode, context: EpisodeContext): strin
 /** Other nodes than those of the simulator can have run long before their first event. */
 function nameStart(episode: Episode, context: EpisodeContext): string {
   const { origin, isPartial } = context.provenance;
-  if (episode.cause === 'connections') return 'The page lacks events of a node';
+  if (episode.silentNode !== undefined) return `The page lacks events of ${nameNode(context, episode.silentNode)}`;
   if (episode.firstIndex > 0) return nameUnrest(episode, context) ?? 'The cluster runs';
   return origin === 'simulator' && isPartial !== true ? 'The nodes start' : 'The recording begins';
 }

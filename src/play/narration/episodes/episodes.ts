@@ -14,6 +14,7 @@ import { type Fact, isRoutine, type Noted } from '../facts/fact.ts';
 /** A stretch of a run that is told as one: an election, a write, a failure and what followed. */
 export interface Episode {
   readonly cause: Cut['cause'];
+  readonly silentNode: Cut['silentNode'];
   /** It has only requests to a cluster that kept its leader. */
   readonly isCalm: boolean;
   /** Its events are those from `firstIndex` up to but not including `endIndex`. */
@@ -87,6 +88,7 @@ export function episodeOf(
   const counts = addCounts(countRequests(requests, firstIndex, endIndex), forgotten);
   return {
     cause: first.cause,
+    silentNode: first.silentNode,
     isCalm: weight === 0,
     firstIndex,
     endIndex,

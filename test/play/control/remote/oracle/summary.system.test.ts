@@ -80,3 +80,14 @@ it('a summary begins with the longest of several outages', async () => {
     'The longest outage took N ms. The page saw 2 outages, of N ms in total.',
   );
 });
+
+it('an episode that begins with the end of a stream names the node', async () => {
+  const run = new TrueRun(1, { nodes: 3, hasClient: true });
+  const { leader, nowMs: fromMs } = run;
+  run.wait(1_500);
+  run.act({ type: 'kill', node: run.followers[0] ?? '' });
+  run.wait(6_000);
+  const troubles = [{ type: 'silent', node: leader, fromMs, toMs: run.nowMs }] as const;
+  const { page } = await watch({ run, faults: 'commands', troubles });
+  expect(page.report.episodes.map(({ title }) => title)).toContain(`The page lacks events of ${leader}`);
+});
