@@ -65,7 +65,10 @@ export function findForemost(
   nodes = nodesOf(view),
 ): NodeView | undefined {
   const running = nodes.filter(({ id }) => view.world.machines[id]?.status !== 'down');
-  const among = running.length > 0 ? running : nodes;
+  // A real node that has never reported knows no members here. The nodes that the page has lost do, and they may be running.
+  const lost = nodes.filter(({ id }) => view.world.machines[id]?.isUnreachable === true);
+  const knowsMembers = running.some(({ configuration }) => configuration.voters.length > 0);
+  const among = running.length === 0 ? nodes : knowsMembers ? running : [...running, ...lost];
   const committedTerm = view.committed.at(-1)?.term ?? 0;
   const leaders = among.filter(({ role, term }) => role === 'leader' && term >= committedTerm);
   return leaders.length > 0 ? highest(leaders, ({ term }) => [term]) : highest(among, logEnd);
