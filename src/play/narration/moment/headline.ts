@@ -111,6 +111,10 @@ function describeLeader(
       !isSilentLeader(view, voter),
   );
   const [reach = { count: 0, voters: 0 }, incoming] = tallies;
+  // Only the page lacks news of these. The leader may reach them.
+  const unheard = configuration.voters.filter(
+    (voter) => obstacleOf(view, configuration, voter, id) === 'unreachable' && !isConnectionLost(view, id, voter),
+  );
   const region = view.world.regions?.nodes[id];
   const title = region === undefined ? `${name(id)} is the leader` : `${id} leads from ${region}`;
   if (leaseWait !== undefined) return say(title, leaseWait);
@@ -128,6 +132,11 @@ function describeLeader(
     view.world.byHand === true ? runningAmong(view, configuration.voters).find((node) => node.term > term) : undefined;
   if (ahead !== undefined) return say(title, `Term ${term}, but ${ahead.id} is already in term ${ahead.term}.`);
   if (findPendingChange(view) !== undefined) return say(title, 'A change is not committed yet.');
+  const [firstUnheard] = unheard;
+  if (firstUnheard !== undefined) {
+    const whom = unheard.length > 1 ? pluralize(unheard.length, 'node') : name(firstUnheard);
+    return say(title, `Term ${term}. This page has no news from ${whom}.`);
+  }
   const wait = region === undefined || view.world.byHand === true ? undefined : describeWait(view, id);
   return say(
     title,
