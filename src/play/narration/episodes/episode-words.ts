@@ -8,7 +8,7 @@ import type { Episode } from './episodes.ts';
 import { MAX_NAMED_REQUESTS } from './request-counts.ts';
 import { nameCount } from './request-titles.ts';
 import { nameNode, nameRequest, stopsWrites } from '../names/report-names.ts';
-import { type Fact, listFacts } from '../facts/fact.ts';
+import { type Fact, type FactOf, listFacts } from '../facts/fact.ts';
 import { wordingOf } from '../words/fact-words.ts';
 import { type EpisodeContext, labelEpisode, listActions, titleOf } from './episode-titles.ts';
 
@@ -90,11 +90,13 @@ function selectFacts({ facts, cause }: Episode): readonly Fact[] {
 /** An outage can go on after its repair, or leave its leader in place. The last action of a moment has the harm of all. */
 function judgeByLater(facts: readonly Fact[]): readonly Fact[] {
   const stayed = new Set(listFacts(facts, 'leader-stay').map(({ outage }) => outage.index));
-  const wholeOutages = new Map(listFacts(facts, 'outage').map((one) => [one.evidence[0], one]));
+  // One late event can reveal several outages, so its index does not tell them apart.
+  const startOf = (one: FactOf<'outage'>): string => `${one.evidence[0]} ${timeOf(one) - one.lengthUs}`;
+  const wholeOutages = new Map(listFacts(facts, 'outage').map((one) => [startOf(one), one]));
   const lastActions = new Map(listFacts(facts, 'action').map((one) => [one.atUs, one]));
   return facts.flatMap((fact): Fact | readonly Fact[] => {
     if (fact.type === 'outage') {
-      if (wholeOutages.get(fact.evidence[0]) !== fact) return [];
+      if (wholeOutages.get(startOf(fact)) !== fact) return [];
       return stayed.has(fact.index) ? { ...fact, hasStayed: true } : fact;
     }
     const isPassing = fact.type === 'action' && fact.harm?.reach !== 'stopped' && lastActions.get(fact.atUs) !== fact;
@@ -108,7 +110,8 @@ function tellFacts(facts: readonly Fact[], context: EpisodeContext): readonly Se
     const [first, last] = [same[0], same.at(-1)];
     if (first === undefined || last === undefined) return [];
     const wording = wordingOf(last);
-    const { rank } = wording;
+    // A person can replay a simulation, but the length of a real outage is only here.
+    const rank = type === 'outage' && context.provenance.origin === 'real' ? 10 : wording.rank;
     const text = same.length > 1 ? wording.together?.(same, last, context) : undefined;
     // Causes stand where they began, and results where they were complete.
     if (text !== undefined) {
