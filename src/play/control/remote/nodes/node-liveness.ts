@@ -115,7 +115,9 @@ export class NodeLiveness {
   #noteStart(node: NodeId, sinceUs: number | undefined, command: CommandTag | undefined): void {
     const isUnreachable = this.#known.world?.machines[node]?.isUnreachable === true;
     const atUs = isUnreachable ? undefined : this.#findChangeUs(node, sinceUs, true);
-    const start = { atUs: atUs ?? this.#starts.get(node)?.atUs, command };
+    // The page does not know the clock of a node that it has never reached.
+    const heardUs = isUnreachable || sinceUs === undefined ? undefined : this.#known.nowUs();
+    const start = { atUs: atUs ?? this.#starts.get(node)?.atUs ?? heardUs, command };
     this.#starts.set(node, start);
     if (start.atUs === undefined) return;
     // From then on it can lead, so it must not count as down, even if the page has not reached it.
