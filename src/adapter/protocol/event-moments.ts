@@ -7,9 +7,11 @@ function mapMoments(event: EventBody, convert: Convert): EventBody {
   switch (event.type) {
     case 'state-report': {
       const { deadlineUs, lease } = event.report;
+      // 0 means that no timer runs.
+      const timerUs = deadlineUs === 0 ? 0 : convert(deadlineUs);
       return {
         ...event,
-        report: { ...event.report, deadlineUs: convert(deadlineUs), lease: mapLease(lease, convert) },
+        report: { ...event.report, deadlineUs: timerUs, lease: mapLease(lease, convert) },
       };
     }
     case 'clock-changed':

@@ -212,7 +212,7 @@ const fault = {
   'stream-changed': ({ state }, node) =>
     ({
       late: `${node} is out of sight: its events are overdue`,
-      live: `${node} is in sight again: its events arrive on time`,
+      live: `${node} is in sight: its events arrive on time`,
       lost: `${node} is out of sight: the page lacks its next events`,
     })[state],
   'node-left': (_, node) => `${node} has left the cluster`,

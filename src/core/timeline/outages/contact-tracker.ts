@@ -165,6 +165,6 @@ function findPossibleContactUs(leader: TrackedNode, follower: TrackedNode): numb
 
 function findProvenContactUs(leader: TrackedNode, follower: TrackedNode): number {
   const extend = (atUs: number, { reportedUs }: TrackedNode): number =>
-    Math.max(atUs, Math.min(reportedUs, atUs + DROP_US));
+    atUs === 0 ? 0 : Math.max(atUs, Math.min(reportedUs, atUs + DROP_US));
   return Math.min(extend(follower.acceptedUs, follower), extend(follower.repliedUs, leader));
 }

@@ -1,9 +1,10 @@
 import type { NodeId } from '../../raft/types.ts';
-import type { TimelineEvent } from '../events/event.ts';
+import type { NodeStateReport, TimelineEvent } from '../events/event.ts';
 import { type Draft, nodeDraft, type View } from './view.ts';
 
 // The record of what a page has heard is part of its timeline, so views and exports have it too. A node is heard from its state report
 // on, until an event `stream-changed` says that its events are late or lost. A kill ends the silence, because it explains it.
+// The record begins before the first report, and has each node that the page has not heard yet as lost: see `Hearing.begin`.
 // Each claim that something did not happen must hold whatever the nodes out of sight did.
 // etcd and the files of 0.8.0 have no such events. There a silence begins only when the page gives up the node.
 
@@ -16,6 +17,11 @@ export function isOverdueNote({ event }: TimelineEvent): boolean {
 export function isOutOfSight({ nodes, world }: Pick<View, 'nodes' | 'world'>, id: NodeId): boolean {
   const machine = world.machines[id];
   return machine?.isUnreachable === true || (machine?.status === 'up' && nodes[id]?.silence !== undefined);
+}
+
+/** Returns true if the node has an entry of a leader. The entries with which a cluster is founded have term 0. */
+export function showsFormerLeader({ base, entries }: NodeStateReport): boolean {
+  return (entries.at(-1) ?? base).term > 0;
 }
 
 /** Notes when the page loses a node, and what the other nodes prove about it. */

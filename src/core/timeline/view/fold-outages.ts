@@ -1,9 +1,9 @@
 import { rulesOf } from '../../raft/rules.ts';
 import type { NodeId } from '../../raft/types.ts';
-import type { TimelineEvent } from '../events/event.ts';
+import type { NodeStateReport, TimelineEvent } from '../events/event.ts';
 import { doubtsOf, type Doubts, type OutageCorrection } from '../events/outage-types.ts';
 import type { World } from '../run/world.ts';
-import { isOutOfSight } from './contact.ts';
+import { isOutOfSight, showsFormerLeader } from './contact.ts';
 import { findLeadership, isMajorityOutOfSight } from './leadership.ts';
 import { workingLeader } from './membership.ts';
 import { findNewOutageStart } from './outside-faults.ts';
@@ -57,6 +57,7 @@ export function foldOutages(draft: Draft, timed: TimelineEvent, before: World): 
     if (event.type === 'became-leader') addChange(draft, timed, event.term);
     if (event.type === 'became-follower' && event.rule === 'lease-lost') markLostLease(draft, event.term);
     updateState(draft, timed);
+    if (event.type === 'state-report') endFirstWait(draft, event.report);
     if (event.type === 'state-report' && showsFirstCommit(draft, actor)) endChange(draft, timed);
     if (draft.hasHearing === true && draft.leadership.state === 'unknown') endUnseenChange(draft);
   }
@@ -93,6 +94,16 @@ function correct(
   draft.interruptions = [...draft.interruptions.filter(isKept), ...stays].slice(-MAX_LEADER_CHANGES);
   const others = [...(draft.otherOutages ?? []).filter(isKept), ...otherOutages];
   draft.otherOutages = others.length === 0 ? undefined : others.slice(-MAX_LEADER_CHANGES);
+}
+
+/** A cluster that has had a leader does not wait for its first one. Its outage began at an unknown time before this report. */
+function endFirstWait(draft: Draft, report: NodeStateReport): void {
+  const { leadership, atUs, hasHearing } = draft;
+  if (hasHearing !== true || leadership.lostUs !== 0 || draft.leaderChanges.length > 0) return;
+  // The page adds the nodes in tabs only after a report names them.
+  if (!showsFormerLeader(report) || report.configuration.voters.some((id) => draft.nodes[id] === undefined)) return;
+  const leaderlessUs = leadership.leaderlessUs === undefined ? undefined : atUs;
+  draft.leadership = { state: leadership.state, sinceUs: atUs, lostUs: atUs, leaderlessUs, isLowerBound: true };
 }
 
 /** The page would miss the first commit of a leader that is out of sight, or of one that a majority out of sight elects. */

@@ -82,7 +82,11 @@ export function findNewOutageStart(draft: Draft, timed: TimelineEvent): Doubts &
   const { atUs, event, leaderContact } = timed;
   const { world, leadership, leaderChanges, interruptions, otherOutages } = draft;
   const wasUnknown = leadership.state === 'unknown';
-  if (leaderContact === undefined) return { atUs, ...(wasUnknown && draft.hasHearing && { isLowerBound: true }) };
+  if (leaderContact === undefined) {
+    // The page has seen no heartbeat of the leader, which may have lost its majority before the page opened.
+    const isUnproven = wasUnknown || world.nodes.length > 1;
+    return { atUs, ...(isUnproven && draft.hasHearing && { isLowerBound: true }) };
+  }
   const { leader, majorityUs, provenUs } = leaderContact;
   const isOutsideKill = event.type === 'action' && event.action.type === 'kill' && event.command === undefined;
   // A majority out of sight may have worked until an action.
@@ -92,9 +96,10 @@ export function findNewOutageStart(draft: Draft, timed: TimelineEvent): Doubts &
   const startUs = isEstimate ? Math.min(atUs, Math.max(majorityUs, ...endsUs.map((endUs) => endUs ?? 0))) : atUs;
   // An outage whose end was out of sight may never have ended.
   const mayContinue = (one: Outage): boolean => one.isLowerBound === true && one.toUs >= (provenUs ?? Infinity);
+  // Without any proven contact, it may have begun before the page opened.
   const isLowerBound =
     provenUs !== undefined &&
-    (isOverdue(world, leader, startUs - provenUs) || outagesIn(draft, atUs).some(mayContinue));
+    (provenUs === 0 || isOverdue(world, leader, startUs - provenUs) || outagesIn(draft, atUs).some(mayContinue));
   return { atUs: startUs, ...(isEstimate && { isEstimate }), ...(isLowerBound && { isLowerBound }) };
 }
 

@@ -149,6 +149,11 @@ export class OutageWriter {
     const { outages } = this;
     const { atUs, actor, event } = row.event;
     const last = outages.at(-1);
+    if (last?.isFirstWait === true && last.end === undefined && row.after.leadership.isLowerBound === true) {
+      // The first report shows an outage that began before the page opened.
+      last.end = { index: row.index, atUs };
+      outages.push({ start: last.end, end: undefined });
+    }
     if (hasOutage === isOpen(outages)) return;
     const { isInDoubt } = this.#repair;
     this.#repair.stop();

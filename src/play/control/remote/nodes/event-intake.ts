@@ -68,7 +68,6 @@ export class EventIntake {
     const toOwnTime = (momentUs: number): number => Math.max(0, Math.round(momentUs - aheadUs - this.#known.startedUs));
     const firstUs = Math.round(attachedUs - this.#known.startedUs);
     const toPageTime = (momentUs: number): number => Math.max(toOwnTime(momentUs), firstUs);
-    const isReturn = connection !== undefined && connection.lostUs !== Infinity;
     const arrivedUs = this.#options.nowUs();
     const streams = new Map<string, TimelineEvent[]>();
     for (const timed of events) {
@@ -88,7 +87,7 @@ export class EventIntake {
       if (event.type === 'state-report') this.#otherTabs.updateConfiguration(actor, event.report.configuration);
       const placed = mapTimes({ ...timed, event }, (momentUs) => toPageTime(momentUs - excessUs));
       const happenedUs = toOwnTime(atUs - excessUs);
-      const isLate = isReturn && placed.atUs - happenedUs > MAX_FIRST_WAIT_US;
+      const isLate = connection !== undefined && placed.atUs - happenedUs > MAX_FIRST_WAIT_US;
       converted.push(isLate ? { ...placed, isLate, happenedUs } : placed);
       streams.set(stream, converted);
       this.#liveness.noteEvent(stream, toPageTime(atUs));

@@ -1,5 +1,6 @@
 import type { NodeId } from '../../../../core/raft/types.ts';
 import type { EventBody, TimelineEvent } from '../../../../core/timeline/events/event.ts';
+import { showsFormerLeader } from '../../../../core/timeline/view/contact.ts';
 
 type StreamState = Extract<EventBody, { readonly type: 'stream-changed' }>['state'];
 
@@ -11,9 +12,11 @@ export class Hearing {
   /** The page has the events of each node up to this time. */
   readonly #untilUs = new Map<NodeId, number>();
   readonly #stoppedUs = new Map<NodeId, number>();
+  readonly #addedUs = new Map<NodeId, number>();
   readonly #states = new Map<NodeId, StreamState>();
   /** etcd has no record, because a stream that is on time does not prove that its member's log is. Only our own nodes report timers. */
   #isKept = false;
+  #hasBegun = false;
   readonly #onEvents: (stream: string, events: readonly TimelineEvent[]) => void;
 
   constructor(onEvents: (stream: string, events: readonly TimelineEvent[]) => void) {
@@ -22,6 +25,28 @@ export class Hearing {
 
   isLate(node: NodeId): boolean {
     return this.#states.get(node) === 'late';
+  }
+
+  /**
+   * Call it before the events are passed on. The first report that names the voters begins the record.
+   *
+   * If that report shows that the cluster has had a leader, each node is out of sight from the page's start until its own report,
+   * because it may lead. Otherwise the page takes the cluster for new, and waits with it for its first leader.
+   */
+  begin(node: NodeId, events: readonly TimelineEvent[], listRunning: () => readonly NodeId[]): void {
+    if (this.#hasBegun) return;
+    const [report] = events.flatMap(({ event }) => (event.type === 'state-report' ? event.report : []));
+    // A member of etcd reports no timer.
+    if (report === undefined || report.deadlineUs === 0 || report.configuration.voters.length === 0) return;
+    this.#hasBegun = true;
+    this.#isKept = true;
+    if (showsFormerLeader(report)) {
+      const unheard = listRunning().filter((id) => id === node || !this.#untilUs.has(id));
+      for (const id of unheard) this.change(id, 'lost', this.#addedUs.get(id) ?? 0);
+    } else {
+      const atUs = events[0]?.atUs ?? 0;
+      this.#onEvents(node, [{ atUs, actor: node, event: { type: 'stream-changed', state: 'live' } }]);
+    }
   }
 
   noteEvents(node: NodeId, events: readonly TimelineEvent[]): void {
@@ -53,6 +78,11 @@ export class Hearing {
     if (!this.#isKept) return;
     this.#states.set(node, 'lost');
     this.#onEvents('cluster', [{ atUs, actor: node, event: { type: 'stream-changed', state: 'lost' } }]);
+  }
+
+  /** The node is part of the timeline since then. */
+  noteAdded(node: NodeId, atUs: number): void {
+    if (!this.#hasBegun) this.#addedUs.set(node, atUs);
   }
 
   /** The node is known to be killed or paused since then. */

@@ -111,13 +111,19 @@ export class KnownWorld {
     if (action.type === 'kill' || action.type === 'crash' || action.type === 'pause') {
       hearing.noteStop(action.node, atUs);
     }
+    if (action.type === 'start-node') hearing.noteAdded(action.node, atUs);
     if (action.type === 'revive' && !regainsContact(action, this.#world)) hearing.endStream(action.node);
   }
 
   addEvents(stream: string, events: readonly TimelineEvent[]): void {
     this.#initialState.noteReport(stream, this.#world?.nodes ?? []);
+    this.hearing.begin(stream, events, () => this.#listRunning());
     this.#options.onEvents(stream, events);
     this.hearing.noteEvents(stream, events);
+  }
+
+  #listRunning(): readonly NodeId[] {
+    return this.#world?.nodes.filter((id) => this.#world?.machines[id]?.status === 'up') ?? [];
   }
 
   remove(node: NodeId): void {
