@@ -2,13 +2,15 @@ import { chance, createRandom, type Random } from '../../../../../src/core/raft/
 import type { NodeId } from '../../../../../src/core/raft/types.ts';
 import { drawInteger, pick, pickSome } from '../../../../../src/core/sim/fuzz/draw.ts';
 import type { Action } from '../../../../../src/core/timeline/run/action.ts';
-import type { Situation, Trouble } from './situation.ts';
+import { NEVER_MS, overlaps, type Situation, type Trouble } from './situation.ts';
 import { type Span, TrueRun } from './true-run.ts';
 
 /** After the last trouble, the page has this long to dial again and to read what is late. */
 const RECOVERY_MS = 1_800;
 /** With the time in which the last leader has worked, the page has this long to hear the nodes that have returned. */
 const LAST_WAIT_MS = 1_000;
+/** The first node of a page answers for at least this long. */
+const OPENING_MS = 200;
 
 /** A fault, from its start to its repair. */
 interface Fault extends Span {
@@ -37,7 +39,31 @@ export function drawSituation(seed: number): Situation {
   const sharedMs = drawInteger(random, -5_000, 5_000);
   const drawAheadMs = (): number => (faults === 'commands' ? sharedMs : drawInteger(random, -5_000, 5_000));
   const aheadMs = isOnTime ? Object.fromEntries(run.nodes.map((id) => [id, drawAheadMs()])) : {};
-  return { run, faults, troubles, aheadMs };
+  return drawOpening(createRandom(seed, 'opening'), { run, faults, troubles, aheadMs }, played);
+}
+
+/** A third of the pages open at any moment at which a node answers. A fifth never hear one of the other nodes. */
+function drawOpening(random: Random, situation: Situation, played: readonly Fault[]): Situation {
+  const { run, troubles } = situation;
+  const listAnswering = (atMs: number): readonly NodeId[] => {
+    const span = { fromMs: atMs, toMs: atMs + OPENING_MS };
+    const stopped = run.listStates(span).flatMap((state) => state.stopped);
+    const troubled = troubles.filter((one) => overlaps(one, span)).map(({ node }) => node);
+    return run.nodes.filter((id) => !stopped.includes(id) && !troubled.includes(id));
+  };
+  const { fromMs, toMs } = pick(random, played);
+  const lateMs = drawInteger(random, fromMs - 300, toMs + 300);
+  if (chance(random, 1 / 3) && listAnswering(lateMs).length > 0) run.attachMs = lateMs;
+  const entry = pick(random, listAnswering(run.attachMs).length > 0 ? listAnswering(run.attachMs) : run.nodes);
+  // A page that misses a heal sends commands that the run cannot follow.
+  const mayCutAgain = situation.faults === 'commands' && run.actions.some(({ action }) => action.type === 'heal');
+  if (!chance(random, 0.2) || mayCutAgain) return { ...situation, entry };
+  const node = pick(
+    random,
+    run.nodes.filter((id) => id !== entry),
+  );
+  const never = { type: pick(random, ['silent', 'closed'] as const), node, fromMs: 0, toMs: NEVER_MS };
+  return { ...situation, entry, troubles: [never, ...troubles.filter((one) => one.node !== node)] };
 }
 
 /** Shorter than an election timeout, shorter than the page's limit for silence, or longer. */

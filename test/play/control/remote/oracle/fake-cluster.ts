@@ -43,10 +43,13 @@ export class FakeCluster {
         troubles: troubles.filter(({ node }) => node === id),
       };
       this.#nodes.set(id, new FakeNode(id, { situation, simulator, random, listProcesses }, route));
-      this.#processes.set(id, { node: id, status: 'up', sinceUs: 0 });
+      const sinceUs = actions.filter(({ action }) => isProcessAction(action) && action.node === id).at(-1)?.atUs ?? 0;
+      this.#processes.set(id, { node: id, status: simulator.world.machines[id]?.status ?? 'down', sinceUs });
     }
     for (const { type, node, fromMs } of troubles) {
-      if (type === 'closed') setTimeout(() => this.#nodes.get(node)?.hangUp(true), fromMs - this.nowMs);
+      if (type === 'closed' && fromMs >= this.nowMs) {
+        setTimeout(() => this.#nodes.get(node)?.hangUp(true), fromMs - this.nowMs);
+      }
     }
   }
 

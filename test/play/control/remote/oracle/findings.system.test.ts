@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { readClaims } from './claims.ts';
 import { judge } from './judge.ts';
-import type { Situation, Trouble } from './situation.ts';
+import { NEVER_MS, type Situation, type Trouble } from './situation.ts';
 import { tellStory } from './story.ts';
 import { TrueRun } from './true-run.ts';
 import { watch, type Watched } from './watch.ts';
@@ -96,4 +96,58 @@ it('the first events of a connection keep their times if the page reads them 2.5
     { type: 'late', node, byMs: 2_500, fromMs: fromMs + 100, toMs: fromMs + 3_000 },
   ]);
   await expectTruth({ run, faults: 'processes', troubles });
+});
+
+it.each(['commands', 'processes'] as const)(
+  'a page that opens without a quorum, after %s, gives that outage as a lower bound',
+  async (faults) => {
+    const run = new TrueRun(1, { nodes: 3, hasClient: true });
+    const { leader, followers } = run;
+    for (const node of followers) run.act({ type: 'kill', node });
+    run.wait(3_000);
+    run.attachMs = run.nowMs;
+    run.wait(2_000);
+    for (const node of followers) run.act({ type: 'revive', node });
+    run.wait(3_000);
+    const { page, reopened } = await expectTruth({ run, faults, troubles: [], entry: leader });
+    for (const { summary } of [page, reopened]) {
+      expect(summary[0]?.text).not.toContain('kept its');
+      // Without a supervisor, the page cannot tell a killed node from one that it does not reach.
+      if (faults === 'commands') expect(readClaims(summary)).toMatchObject([{ isLowerBound: true }]);
+    }
+  },
+);
+
+it('a page that opens after the leader was cut off gives the rest of that outage as a lower bound', async () => {
+  const run = new TrueRun(1, { nodes: 3, hasClient: true });
+  run.act({ type: 'isolate', node: run.leader });
+  run.wait(50);
+  run.attachMs = run.nowMs;
+  run.wait(3_000);
+  const { page } = await expectTruth({ run, faults: 'machines', troubles: [] });
+  expect(page.outages).toMatchObject([{ isLowerBound: true }]);
+});
+
+it('a page that loses all nodes while one has never reported sees no outage', async () => {
+  const run = new TrueRun(1, { nodes: 3, hasClient: true });
+  const [unheard = '', other = ''] = run.followers;
+  const span = { fromMs: run.nowMs, toMs: run.nowMs + 2_000 };
+  run.wait(6_000);
+  const troubles: readonly Trouble[] = [
+    { type: 'silent', node: unheard, fromMs: 0, toMs: NEVER_MS },
+    ...[run.leader, other].map((node): Trouble => ({ type: 'closed', node, ...span })),
+  ];
+  const { page, headlines } = await expectTruth({ run, faults: 'machines', troubles, entry: other });
+  expect(page.outages).toEqual([]);
+  expect(headlines.map(({ text }) => text)).not.toContain('Starting. ');
+});
+
+it('the headline does not count a follower whose stream is late as one that the leader misses', async () => {
+  const run = new TrueRun(1, { nodes: 3, hasClient: true });
+  const [node = ''] = run.followers;
+  const fromMs = run.nowMs;
+  run.wait(5_000);
+  const troubles = [{ type: 'late', node, byMs: 2_000, fromMs, toMs: run.nowMs }] as const;
+  const { headlines } = await expectTruth({ run, faults: 'processes', troubles });
+  expect(headlines.at(-1)?.text).toContain(`This page has no news from ${node}.`);
 });

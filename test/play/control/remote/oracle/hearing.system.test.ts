@@ -42,6 +42,9 @@ it.skipIf(seeds.length < 60)('those pages give durations, and deny leaders and q
     'outage on time, by commands',
     'outage on time, by processes',
     'outage on time, by machines',
+    'opening in an outage',
+    'node that never reports',
+    'other outage',
     'headline No leader',
     'headline No quorum',
   ];

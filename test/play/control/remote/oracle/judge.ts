@@ -1,13 +1,15 @@
 import type { TimelineEvent } from '../../../../../src/core/timeline/events/event.ts';
 import { CLOCK_ERROR_MS, findLengthErrorMs, findMomentErrorMs, UNPROVEN_MS } from './allowed-errors.ts';
 import { type Claim, readClaims, readDuration } from './claims.ts';
-import { overlaps, type Situation } from './situation.ts';
+import { NEVER_MS, overlaps, type Situation } from './situation.ts';
 import { nameSpan } from './story.ts';
 import type { Span, TrueOutage, TrueState } from './true-run.ts';
 import type { Headline, Telling, Watched } from './watch.ts';
 
 /** The page gives up a silent connection after 4 s, and then waits up to 1.25 s before it dials. */
 const RECONNECT_MS = 5_500;
+/** A page needs this long to connect to all nodes, and to get their reports. */
+const FIRST_REPORTS_MS = 200;
 /** A headline gives tenths of a second. */
 const HEADLINE_ROUNDING_MS = 50;
 /** An episode gives hundredths of a second. */
@@ -24,6 +26,10 @@ export function judge(situation: Situation, watched: Watched, meet: Meet = () =>
     ...judgeWords(situation, telling, meet),
     ...judgeCompleteness(situation, telling, meet),
   ];
+  const { run, troubles } = situation;
+  if (run.outages.some((one) => one.fromMs < run.attachMs && run.attachMs < one.toMs)) meet('opening in an outage');
+  if (troubles.some(({ toMs }) => toMs === NEVER_MS)) meet('node that never reports');
+  if (page.otherOutages > 0) meet('other outage');
   const ofPage = judgeTelling(page);
   const ofExport = judgeTelling(reopened).filter((one) => !ofPage.includes(one));
   return [
@@ -89,7 +95,9 @@ function judgeWords(situation: Situation, { episodes, reported, summary }: Telli
   for (const { isLowerBound, isLongest, count } of claims) {
     meet(isLowerBound ? 'lower bound' : isLongest ? 'longest outage' : count > 1 ? 'total' : 'duration');
   }
-  const hadElection = situation.run.outages.some(({ hasElection }) => hasElection);
+  const { outages, attachMs } = situation.run;
+  // A page that opens at the end of an outage has its first reports only afterwards.
+  const hadElection = outages.some(({ hasElection, toMs }) => hasElection && toMs > attachMs + FIRST_REPORTS_MS);
   return [
     ...claims.filter((claim) => !isTrueClaim(situation, claim)).map(({ sentence }) => `false duration: ${sentence}`),
     ...summary
@@ -103,7 +111,10 @@ function isTrueClaim(situation: Situation, claim: Claim): boolean {
   const tellable = listTellable(situation).filter((one) => overlaps(one, claim, findMomentErrorMs(situation, one)));
   const errorOf = (span: Span): number => findLengthErrorMs(situation, span);
   if (isLongest && !isLowerBound) {
-    const isLonger = (one: TrueOutage): boolean => one.hasElection && lengthOf(one) - errorOf(one) > lengthMs;
+    const isLonger = (one: TrueOutage): boolean =>
+      one.hasElection &&
+      one.toMs > situation.run.attachMs + FIRST_REPORTS_MS &&
+      lengthOf(one) - errorOf(one) > lengthMs;
     if (situation.run.outages.some(isLonger)) return false;
   }
   // Looks for that many outages, one after the other, whose lengths add up. A blind spot can divide an outage into several bounds.
@@ -130,7 +141,8 @@ function judgeCompleteness(situation: Situation, { outages, episodes }: Telling,
   return run.outages.flatMap((truth) => {
     const errorMs = findLengthErrorMs(situation, truth);
     const isMarked = truth.hasElection || (faults === 'commands' && lengthOf(truth) > errorMs);
-    if (!isMarked || !isInSight(situation, truth)) return [];
+    const isAfterOpening = truth.fromMs >= run.attachMs + FIRST_REPORTS_MS + UNPROVEN_MS;
+    if (!isMarked || !isAfterOpening || !isInSight(situation, truth)) return [];
     // A winner that has just started may have no stream yet.
     const winner = run.listStates({ fromMs: truth.toMs, toMs: truth.toMs })[0]?.leader ?? '';
     const recent = run.listStates({ fromMs: truth.fromMs - RECONNECT_MS, toMs: truth.toMs });
@@ -208,13 +220,18 @@ function compareTellings(page: Telling, reopened: Telling): readonly string[] {
     name: (one: One) => string,
   ): readonly string[] => {
     const [ours, theirs] = [list(page), list(reopened)];
-    const nameOwn = (all: readonly One[], others: readonly One[]): string =>
-      all.flatMap((one) => (others.some((other) => isSame(one, other)) ? [] : name(one))).join(', ');
+    // Each has its own partner, so an outage that is listed twice is a difference.
+    const nameOwn = (all: readonly One[], [...others]: readonly One[]): string =>
+      all
+        .flatMap((one) => {
+          const place = others.findIndex((other) => isSame(one, other));
+          if (place >= 0) others.splice(place, 1);
+          return place >= 0 ? [] : name(one);
+        })
+        .join(', ');
     const [onPage, inExport] = [nameOwn(ours, theirs), nameOwn(theirs, ours)];
     return onPage + inExport === '' ? [] : [`export differs: [${onPage}] on the page, [${inExport}] in the export`];
   };
-  // An episode has at most five sentences, and leaves out the rest.
-  const isAnyFull = [...page.episodes, ...reopened.episodes].some(({ text }) => text.split(/(?<=\.) /).length >= 5);
   const isNear = (oneMs: number, otherMs: number): boolean => Math.abs(oneMs - otherMs) <= CLOCK_ERROR_MS;
   return [
     ...compare(
@@ -228,7 +245,7 @@ function compareTellings(page: Telling, reopened: Telling): readonly string[] {
     ),
     ...compare(({ summary }) => readClaims(summary), isSameClaim, nameClaim),
     // On the screen, a late outage is in the episode of its arrival. So the episodes can group them otherwise.
-    ...compare(({ episodes }) => (isAnyFull ? [] : addUp(readClaims(episodes))), isSameClaim, nameClaim),
+    ...compare(({ episodes }) => addUp(readClaims(episodes)), isSameClaim, nameClaim),
   ];
 }
 

@@ -21,9 +21,14 @@ export interface Situation {
    */
   readonly faults: 'commands' | 'processes' | 'machines';
   readonly troubles: readonly Trouble[];
+  /** The node whose address the page opens. Left out: n1. */
+  readonly entry?: NodeId;
   /** How far the clocks of nodes are ahead of the page's. Left out: not at all. */
   readonly aheadMs?: Readonly<Record<NodeId, number>>;
 }
+
+/** The end of a trouble that outlasts each run. */
+export const NEVER_MS = 1e8;
 
 /** The longest way of a frame without a trouble. */
 export const MAX_LATENCY_MS = 10;

@@ -47,8 +47,8 @@ export class TrueRun {
   readonly config: RunConfig;
   readonly actions: TimedAction[] = [];
   readonly states: TrueState[] = [];
-  /** The page attaches when the first leader works. */
-  readonly attachMs: number;
+  /** When the page opens. Unless a test moves it, that is when the first leader works. */
+  attachMs: number;
   readonly #simulator: Simulator;
 
   constructor(seed: number, { nodes, preVote = true, checkQuorum = true, hasClient = false }: Settings) {

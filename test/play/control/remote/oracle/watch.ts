@@ -34,7 +34,7 @@ export interface Headline {
 
 /** An outage as `status()` has it. */
 export interface ToldOutage extends Span {
-  /** Of the new leader. Undefined if the leader stayed. */
+  /** Of the new leader. Undefined if the page saw no election. */
   readonly term: number | undefined;
   readonly isLowerBound: boolean;
 }
@@ -47,6 +47,8 @@ export interface Passage extends Span {
 /** The outages and the words of a page at the end. */
 export interface Telling {
   readonly outages: readonly ToldOutage[];
+  /** How many of them are `otherOutages`. */
+  readonly otherOutages: number;
   /** The episodes on the screen, and those of the report. */
   readonly episodes: readonly Passage[];
   readonly reported: readonly Passage[];
@@ -107,7 +109,7 @@ async function watchLive(
   };
   const page = await passUntil(
     RemoteCluster.attach({
-      address: 'ws://n1:1',
+      address: `ws://${situation.entry ?? 'n1'}:1`,
       openSocket: (url) => cluster.openSocket(url),
       frames: (callback) => {
         drawFrame = callback;
@@ -156,7 +158,11 @@ function follow(control: ClusterControl): () => Narrated {
   };
 }
 
-function readTelling(narrated: Narrated, { leaderChanges, interruptions }: ClusterStatus, attachMs: number): Telling {
+function readTelling(
+  narrated: Narrated,
+  { leaderChanges, interruptions, otherOutages = [] }: ClusterStatus,
+  attachMs: number,
+): Telling {
   const { timeline, clock } = narrated;
   const toSpan = (fromUs: number, toUs: number): Span => ({
     fromMs: attachMs + fromUs / 1_000,
@@ -166,7 +172,7 @@ function readTelling(narrated: Narrated, { leaderChanges, interruptions }: Clust
     ...leaderChanges.flatMap(({ lostUs, committedUs, term, isLowerBound = false }) =>
       committedUs === undefined ? [] : { ...toSpan(lostUs, committedUs), term, isLowerBound },
     ),
-    ...interruptions.map(({ fromUs, toUs, isLowerBound = false }) => ({
+    ...[...interruptions, ...otherOutages].map(({ fromUs, toUs, isLowerBound = false }) => ({
       ...toSpan(fromUs, toUs),
       term: undefined,
       isLowerBound,
@@ -183,5 +189,12 @@ function readTelling(narrated: Narrated, { leaderChanges, interruptions }: Clust
   const summary = report.facts.flatMap(({ subject, text }) =>
     subject === 'Outages' ? { ...toSpan(0, Infinity), text } : [],
   );
-  return { outages, episodes, reported: report.episodes.map((one) => toPassage(one, one)), summary, report };
+  return {
+    outages,
+    otherOutages: otherOutages.length,
+    episodes,
+    reported: report.episodes.map((one) => toPassage(one, one)),
+    summary,
+    report,
+  };
 }
