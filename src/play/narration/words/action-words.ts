@@ -42,7 +42,7 @@ export const actionWords: Wordings<ActionFact['type']> = {
     long({ action, harm }, source) {
       if (action.type !== 'crash') return harm && tellHarm(harm, source);
       if (action.isUnreachable !== true) return action.reason;
-      return `${nameNode(source, action.node)} did not answer. It may have been down, or only cut off from this page.`;
+      return `${nameNode(source, action.node)} did not answer.`;
     },
     together(facts, last, source) {
       const harm = facts.find((fact) => fact.harm?.reach === 'stopped')?.harm ?? last.harm;
@@ -56,7 +56,7 @@ export const actionWords: Wordings<ActionFact['type']> = {
       ) {
         return undefined;
       }
-      return `${listNodes(source, [...new Set(silent)], 5)} did not answer. They may have been down, or only cut off from this page.`;
+      return `${listNodes(source, [...new Set(silent)], 5)} did not answer.`;
     },
   },
   'restart-of-all': {
