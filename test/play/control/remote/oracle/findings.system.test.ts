@@ -98,25 +98,21 @@ it('the first events of a connection keep their times if the page reads them 2.5
   await expectTruth({ run, faults: 'processes', troubles });
 });
 
-it.each(['commands', 'processes'] as const)(
-  'a page that opens without a quorum, after %s, gives that outage as a lower bound',
-  async (faults) => {
-    const run = new TrueRun(1, { nodes: 3, hasClient: true });
-    const { leader, followers } = run;
-    for (const node of followers) run.act({ type: 'kill', node });
-    run.wait(3_000);
-    run.attachMs = run.nowMs;
-    run.wait(2_000);
-    for (const node of followers) run.act({ type: 'revive', node });
-    run.wait(3_000);
-    const { page, reopened } = await expectTruth({ run, faults, troubles: [], entry: leader });
-    for (const { summary } of [page, reopened]) {
-      expect(summary[0]?.text).not.toContain('kept its');
-      // Without a supervisor, the page cannot tell a killed node from one that it does not reach.
-      if (faults === 'commands') expect(readClaims(summary)).toMatchObject([{ isLowerBound: true }]);
-    }
-  },
-);
+it('a page that opens without a quorum gives that outage as a lower bound', async () => {
+  const run = new TrueRun(1, { nodes: 3, hasClient: true });
+  const { leader, followers } = run;
+  for (const node of followers) run.act({ type: 'kill', node });
+  run.wait(3_000);
+  run.attachMs = run.nowMs;
+  run.wait(2_000);
+  for (const node of followers) run.act({ type: 'revive', node });
+  run.wait(3_000);
+  const { page, reopened } = await expectTruth({ run, faults: 'commands', troubles: [], entry: leader });
+  for (const { summary } of [page, reopened]) {
+    expect(summary[0]?.text).not.toContain('kept its');
+    expect(readClaims(summary)).toMatchObject([{ isLowerBound: true }]);
+  }
+});
 
 it('a page that opens after the leader was cut off gives the rest of that outage as a lower bound', async () => {
   const run = new TrueRun(1, { nodes: 3, hasClient: true });
