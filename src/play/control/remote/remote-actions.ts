@@ -157,6 +157,7 @@ export class RemoteActionDispatcher {
     // A heal that waits can be that of another page, which may close before its node returns.
     const after = changeWorld(world, action, 0);
     const healed = linksOfKeys([...world.cuts].filter((key) => !after.cuts.has(key)));
+    if (action.type === 'heal') this.#nodes.keepOppositeHeals(action, healed);
     await Promise.all([
       ...this.#tellSenders(command, cut, (links) => ({ type: 'cut', links })),
       ...this.#tellSenders(command, healed, (links) => ({ type: 'heal', links })),
@@ -190,14 +191,9 @@ export class RemoteActionDispatcher {
       if (status === 'down') this.#nodes.deferLinkChange(sender, action, command);
       else if (isPaused && (action.type === 'cut' || action.type === 'heal')) {
         this.#nodes.changePausedLinks(sender, action.type, own, command);
-      } else {
-        await this.#execute(sender, action, command).catch((error: unknown) => {
-          // A page notices only after some seconds that a node has gone. A heal can be sent twice, so it waits for that node too.
-          const isGone = !this.#nodes.isInTab(sender) && !this.#nodes.isConnected(sender);
-          if (action.type !== 'heal' || !isGone) throw error;
-          this.#nodes.keepHeal(own);
-        });
-      }
+      } else if (action.type === 'heal') {
+        await this.#nodes.sendHeal(sender, own, () => this.#execute(sender, action, command));
+      } else await this.#execute(sender, action, command);
     });
   }
 

@@ -317,7 +317,8 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     if (reason !== undefined) throw new ClusterError(reason);
     // Before the wait, so that a request at the same moment gets the next id.
     if (action.type === 'request') this.#reserve(action.requestId);
-    await requirePossible(world, action, latest);
+    // A cut can take back a heal that waits for its node.
+    await requirePossible(action.type === 'heal' ? world : this.#nodes.withWaitingHeals(world), action, latest);
     const atUs = view.shownUs + view.behindUs;
     const inverse = inverseOf(world, action, atUs);
     if (action.type === 'request') this.#attached.clerk.submit(action.requestId, action.operation);

@@ -175,8 +175,12 @@ export class RemoteNodes {
     return this.#cuts.withWaitingHeals(world);
   }
 
-  keepHeal(links: readonly DirectedLink[]): void {
-    this.#cuts.keepHeal(links);
+  sendHeal(node: NodeId, links: readonly DirectedLink[], send: () => Promise<void>): Promise<void> {
+    return this.#cuts.sendHeal(node, links, send);
+  }
+
+  keepOppositeHeals(heal: Extract<Action, { readonly type: 'heal' }>, healed: readonly DirectedLink[]): void {
+    this.#cuts.keepOppositeHeals(heal, healed);
   }
 
   changePausedLinks(node: NodeId, type: 'cut' | 'heal', links: readonly DirectedLink[], command?: CommandTag): void {

@@ -60,6 +60,8 @@ export interface Chronicle {
   after: View;
   /** The number of events that the filter leaves out only because they are heartbeats. */
   heartbeats: number;
+  /** The commit index in the first reports of real nodes. A node that starts or joins applies the entries up to it again. */
+  committedBefore: number;
 }
 
 /** Reads the events of an excerpt once. It yields after each piece, so that the page can draw. */
@@ -112,6 +114,7 @@ export class ChronicleWriter {
       cuts: this.#cutter.cuts,
       after: before,
       heartbeats: 0,
+      committedBefore: 0,
     };
     const start = { index: firstIndex, atUs: fromUs };
     followBlindSpots(this.chronicle.blindSpots, before, start);
@@ -192,7 +195,11 @@ export class ChronicleWriter {
       case 'node-left':
       case 'connections-changed':
       case 'stream-changed':
+        this.#followWorld(row.after, noted);
+        return;
       case 'state-report':
+        if (chronicle.applied.size === 0)
+          chronicle.committedBefore = Math.max(chronicle.committedBefore, event.report.commitIndex);
         this.#followWorld(row.after, noted);
         return;
       case 'commit-advanced': {
@@ -264,7 +271,9 @@ export class ChronicleWriter {
 
   #stateOf(view: View, node: NodeId): Stop['state'] | undefined {
     const { world, nodes } = view;
-    if (view.hasHearing === true && isOutOfSight(view, node)) return 'unreachable';
+    // The wait for a node's first report is no loss of contact.
+    const hasReported = (nodes[node]?.term ?? 0) > 0;
+    if (view.hasHearing === true && hasReported && isOutOfSight(view, node)) return 'unreachable';
     const status = world.machines[node]?.status;
     if (world.machines[node]?.isShutDown === true) return 'shut down';
     if (status === 'down') return world.machines[node]?.isUnreachable === true ? 'unreachable' : 'down';

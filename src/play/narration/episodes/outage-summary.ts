@@ -94,7 +94,9 @@ function tellSeenOutages(
   });
   const mayLackOne = chronicle.blindSpots.length > 0 || hasGlimpse(chronicle);
   const longest = hasSeveral && `The longest outage${mayLackOne ? ' that the page saw' : ''} took ${length}.`;
-  const subject = isPlain ? `Writes stopped${hasSeveral || isOpen ? '' : ' once,'}` : nameLeaderless(excerpt);
+  const subject = isPlain
+    ? `Writes stopped${hasSeveral || isOpen || mayLackOne ? '' : ' once,'}`
+    : nameLeaderless(excerpt);
   const sentences = [
     ...(hasSeveral && excerpt.provenance.origin === 'real'
       ? [longest, `The page saw ${pluralize(later.length, 'outage')}, of ${tellTotal(later, toUs, doubts)} in total.`]

@@ -112,6 +112,7 @@ export class OutageWriter {
       const open = isOpen(outages) ? outages.at(-1) : undefined;
       if (open !== undefined && isLowerBoundAt(row.after, Infinity)) open.isLowerBound = true;
     }
+    // A stay is the proof that a repaired leader has kept its office.
     const stay = this.#repair.see(row);
     if (stay !== undefined) this.#facts.noteStay(stay, noted);
     // A new outage after a repair has a cause of its own.

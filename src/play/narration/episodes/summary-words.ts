@@ -339,8 +339,9 @@ function tellWrites(fates: WriteFates, chronicle: Chronicle, excerpt: Excerpt): 
   return sentences.filter((sentence) => sentence !== false).join(' ');
 }
 
-function countAppliedWrites({ applied }: Chronicle): number {
-  const operations = [...applied.values()].flat().map((entry) => operationOf(entry));
+function countAppliedWrites({ applied, committedBefore }: Chronicle): number {
+  const entries = [...applied.values()].flat().filter(({ index }) => index > committedBefore);
+  const operations = entries.map((entry) => operationOf(entry));
   return operations.filter((operation) => operation !== undefined && operation.type !== 'get').length;
 }
 

@@ -194,7 +194,7 @@ function tellNewcomer(now: Now, id: NodeId | undefined): Line | undefined {
   return { text: `${now.name(id)} is running, but is not a member yet.`, why: cite(now, 'membership') };
 }
 
-function tellUnhealed({ view, name }: Now, heal: Action): Line | undefined {
+function tellUnhealed({ view, name }: Now, heal: Extract<Action, { readonly type: 'heal' }>): Line | undefined {
   const nodes = listUnhealedNodes(view.world, heal);
   if (nodes.length === 0) return undefined;
   return {
@@ -206,7 +206,9 @@ function tellUnhealed({ view, name }: Now, heal: Action): Line | undefined {
 
 function tellLinks(now: Now, type: Action['type'], leader: NodeId): Line | undefined {
   const { world } = now.view;
-  if (world.cuts.size === 0 && linksAmong(world.nodes).every(({ from, to }) => canTalk(world, from, to))) {
+  // A node that the page cannot reach may hold cuts of which the page knows nothing.
+  const isKnown = world.nodes.every((id) => world.machines[id]?.isUnreachable !== true);
+  if (isKnown && world.cuts.size === 0 && linksAmong(world.nodes).every(({ from, to }) => canTalk(world, from, to))) {
     return { text: 'The links work again.', why: [], holds: ({ view }) => view.world.cuts.size === 0 };
   }
   const partial =

@@ -95,10 +95,12 @@ export function useStagePointer({
     actions.select(target?.type === 'client' || target?.type === 'region' ? undefined : target);
   const leave = (): void => setOver(undefined);
   const isPressing = ({ pointerId }: PointerEvent): boolean => press.current?.pointer.id === pointerId;
+  const isDragging = (): boolean => press.current?.drag !== undefined;
   const move = (event: PointerEvent<HTMLDivElement>): void => {
     const pointer = pointerOf(event);
     // A busy page gets one event for many moves, and a curve would lose its shape without them.
-    const moves = event.nativeEvent.getCoalescedEvents?.() ?? [];
+    const moves =
+      'getCoalescedEvents' in globalThis.PointerEvent.prototype ? event.nativeEvent.getCoalescedEvents() : [];
     const { left, top } = event.currentTarget.getBoundingClientRect();
     for (const { clientX, clientY } of moves.length > 0 ? moves : [event]) {
       take({ type: 'move', pointer, at: { x: (clientX - left) / zoom, y: (clientY - top) / zoom } });
@@ -140,9 +142,9 @@ export function useStagePointer({
         });
         return;
       }
-      const wasDragged = press.current.drag !== undefined;
+      const wasDragged = isDragging();
       move(event);
-      if (wasDragged || press.current?.drag === undefined) return;
+      if (wasDragged || !isDragging()) return;
       leave();
       event.currentTarget.setPointerCapture(event.pointerId);
     },

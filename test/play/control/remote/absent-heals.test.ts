@@ -72,8 +72,9 @@ class LinkHolder {
       type: 'events',
       events: [{ atUs: nowUs(), actor: node, event: { type: 'state-report', report } }],
     });
-    if (this.cuts.size > 0)
+    if (this.cuts.size > 0) {
       this.#report(page, { type: 'cut', links: [...this.cuts].map((to) => ({ from: node, to })) });
+    }
   }
 }
 
@@ -97,7 +98,7 @@ async function open(name: string) {
   const notices: string[] = [];
   page.subscribe((update) => void (update.type === 'notice' && notices.push(update.message)));
   // Loads the rules for actions, which takes real time.
-  await page.heal().catch(() => undefined);
+  await page.act({ type: 'cut', links: [{ from: 'n1', to: 'n9' }] }).catch(() => undefined);
   const act = (action: Action, withinMs = 100) => Promise.all([page.act(action), pass(withinMs)]);
   const read = async () => {
     const { cuts, clock } = await page.status();
@@ -184,6 +185,40 @@ it.each(['a', 'b'] as const)('a heal is not sent if page %s has cut the links ag
   expect(await pages.a.read()).toEqual({ cuts: 4, waiting: [] });
   await hide([nodes[2]], []);
   expect(nodes.map(({ cuts }) => cuts.size)).toEqual([1, 1, 2]);
+});
+
+it('a heal that has no answer yet is not sent after a newer cut', async () => {
+  const [a, b] = [await open('a'), await open('b')];
+  await a.act(isolate);
+  nodes[2].hiddenFrom = ['a', 'b'];
+  const healing = a.page.act(heal);
+  await pass(100);
+  await b.act(isolate);
+  await Promise.all([healing, pass(NOTICE_MS)]);
+  await hide([nodes[2]], []);
+  expect(nodes.map(({ cuts }) => cuts.size)).toEqual([1, 1, 2]);
+});
+
+it('a cut of one direction takes back the heal that waits for it', async () => {
+  const a = await open('a');
+  const cut: Action = { type: 'cut', links: [{ from: 'n3', to: 'n1' }] };
+  await a.act(cut);
+  await hide([nodes[2]], ['a']);
+  await a.act(heal);
+  await a.act(cut);
+  await hide([nodes[2]], []);
+  expect([...nodes[2].cuts]).toEqual(['n1']);
+});
+
+it('a heal reaches a node that has been away since the page opened', async () => {
+  await (await open('a')).act(isolate);
+  await hide([nodes[2]], ['a', 'b']);
+  const b = await open('b');
+  await pass(NOTICE_MS);
+  await b.act(heal);
+  expect(await b.read()).toEqual({ cuts: 0, waiting: ['n3'] });
+  await hide([nodes[2]], []);
+  expect(nodes.map(({ cuts }) => cuts.size)).toEqual([0, 0, 0]);
 });
 
 it('a heal of some links leaves the other cuts of the node that was away', async () => {

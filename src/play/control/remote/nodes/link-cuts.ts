@@ -56,8 +56,7 @@ export class LinkCuts {
   }
 
   awaitsHeal(node: NodeId): boolean {
-    const cuts = this.#known.world?.cuts;
-    return this.#waitingHeals.list().some(({ from, to }) => from === node && cuts?.has(linkKey(from, to)) === true);
+    return this.#isUnreachable(node) && this.#waitingHeals.list().some(({ from }) => from === node);
   }
 
   listCutsFrom(node: NodeId): readonly DirectedLink[] {
@@ -71,13 +70,33 @@ export class LinkCuts {
       this.#waitingHeals.drop(action.links);
     }
     if (action.type === 'heal' && this.#isUnreachable(node)) {
-      this.keepHeal(action.links ?? []);
+      this.#waitingHeals.add(action.links ?? [], this.#options.nowUs());
     } else this.#known.record(action, undefined, command);
   }
 
-  /** Keeps a heal until the sender of these links returns. */
-  keepHeal(links: readonly DirectedLink[]): void {
+  /**
+   * Sends a heal, and keeps it until its node has answered. A page notices only after some seconds that a node has gone, and the heal
+   * then waits for that node. Rejects if a node refuses it.
+   */
+  async sendHeal(node: NodeId, links: readonly DirectedLink[], send: () => Promise<void>): Promise<void> {
     this.#waitingHeals.add(links, this.#options.nowUs());
+    try {
+      await send();
+      this.#waitingHeals.drop(links);
+    } catch (error) {
+      const isProcess = this.#connections.has(node);
+      if (isProcess && !this.#connections.isConnected(node)) return;
+      // A tab that does not answer can have gone too.
+      if (isProcess) this.#waitingHeals.drop(links);
+      throw error;
+    }
+  }
+
+  /** A page does not know the cuts of a node that it has never reached. A heal of both directions is for those too. */
+  keepOppositeHeals(heal: Extract<Action, { readonly type: 'heal' }>, healed: readonly DirectedLink[]): void {
+    const opposite = reverse(healed).filter(({ from }) => this.#isUnreachable(from));
+    const unasked = heal.links === undefined ? [] : without(opposite, heal.links);
+    this.#waitingHeals.add(without(opposite, unasked), this.#options.nowUs());
   }
 
   #isUnreachable(node: NodeId): boolean {
@@ -89,8 +108,7 @@ export class LinkCuts {
     this.defer(node, { type, links }, command);
     if (type === 'cut') return this.#heldCuts.add(links);
     this.#heldCuts.drop(links);
-    // If the connection ends first, the next one reports the node's cuts.
-    this.#commands.execute(node, { type, links }, command).catch(() => undefined);
+    this.sendHeal(node, links, () => this.#commands.execute(node, { type, links }, command)).catch(() => undefined);
   }
 
   /** Call when a paused node resumes, or just before. */
@@ -124,7 +142,7 @@ export class LinkCuts {
   /** Returns the cuts that no person has asked to heal, and the heals that this page can still send. */
   #planReturn(node: NodeId): Record<'cuts' | 'heals', readonly DirectedLink[]> {
     const known = this.listCutsFrom(node);
-    const waiting = this.#waitingHeals.takeFrom(node).filter(({ link }) => without([link], known).length === 0);
+    const waiting = this.#waitingHeals.takeFrom(node);
     const own = waiting.flatMap(({ link, askedUs }) => (askedUs === undefined ? [] : [{ link, askedUs }]));
     const heals = own.filter(({ askedUs }) => !this.#contact.hasLostAllSince(askedUs)).map(({ link }) => link);
     if (heals.length < own.length) {
@@ -151,7 +169,8 @@ export class LinkCuts {
     return Promise.all([
       cuts.length > 0 && this.#commands.execute(through, { type: 'cut', links: cuts }, this.#deferred.get(node)),
       // A command of its own, because the episode of the person's heal has ended without this node.
-      heals.length > 0 && this.#commands.execute(through, heal, { id: createNonce(), action: heal }),
+      heals.length > 0 &&
+        this.sendHeal(node, heals, () => this.#commands.execute(through, heal, { id: createNonce(), action: heal })),
     ]);
   }
 
@@ -165,11 +184,12 @@ export class LinkCuts {
   /** Takes a cut or a heal that a node has reported. `before` is the world without it. */
   noteReported(action: Extract<Action, { readonly type: 'cut' | 'heal' }>, before: World, command?: CommandTag): void {
     const links = action.links ?? [];
-    if (action.type === 'cut')
+    if (action.type === 'cut') {
       for (const [node, doubted] of this.#doubted) this.#doubted.set(node, without(doubted, links));
+    }
     const { world } = this.#known;
     if (world === undefined || world === before) return;
-    const opposite = links.map(({ from, to }) => ({ from: to, to: from }));
+    const opposite = reverse(links);
     if (action.type === 'heal') {
       this.#waitingHeals.drop(links);
       // Another page cannot heal a cut that only this page knows, so that ends with the cut in the opposite direction.
@@ -194,4 +214,8 @@ export class LinkCuts {
 
 function without(links: readonly DirectedLink[], others: readonly DirectedLink[]): readonly DirectedLink[] {
   return links.filter((link) => !others.some(({ from, to }) => from === link.from && to === link.to));
+}
+
+function reverse(links: readonly DirectedLink[]): readonly DirectedLink[] {
+  return links.map(({ from, to }) => ({ from: to, to: from }));
 }

@@ -91,3 +91,20 @@ it('an episode that begins with the end of a stream names the node', async () =>
   const { page } = await watch({ run, faults: 'commands', troubles });
   expect(page.report.episodes.map(({ title }) => title)).toContain(`The page lacks events of ${leader}`);
 });
+
+it('a report counts neither the opening of the page as lost contact, nor the old writes that a revived node applies', async () => {
+  const run = new TrueRun(1, { nodes: 3, hasClient: true });
+  const [follower = ''] = run.followers;
+  run.act({ type: 'kill', node: follower });
+  run.wait(3_000);
+  run.attachMs = run.nowMs;
+  run.wait(1_000);
+  run.act({ type: 'revive', node: follower });
+  run.wait(1_000);
+  const { page } = await watch({ run, faults: 'commands', troubles: [], entry: run.leader });
+  const facts = new Map(page.report.facts.map(({ subject, text }) => [subject, text]));
+  expect(facts.get('Contact')).toBeUndefined();
+  // The client writes every 250 ms, and the page watches for 2 s.
+  const count = Number(/apply (\d+) committed writes/.exec(facts.get('Writes') ?? '')?.[1]);
+  expect([count >= 4, count <= 9]).toEqual([true, true]);
+});

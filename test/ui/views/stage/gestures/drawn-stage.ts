@@ -1,9 +1,9 @@
 import type { Action } from '../../../../../src/core/timeline/run/action.ts';
 import { sidesOf } from '../../../../../src/core/timeline/run/links.ts';
 import { defaultRunConfig } from '../../../../../src/core/timeline/run/run.ts';
-import { initialWorld } from '../../../../../src/core/timeline/run/world.ts';
+import { initialWorld, type World } from '../../../../../src/core/timeline/run/world.ts';
 import { orderSides, type Sides } from '../../../../../src/ui/views/side-order.ts';
-import type { Point } from '../../../../../src/ui/views/stage/geometry.ts';
+import type { Point, StageLayout } from '../../../../../src/ui/views/stage/geometry.ts';
 import { worldAfter } from '../../../../../src/ui/views/stage/gestures/join-side.ts';
 import { type Plan, planDrag } from '../../../../../src/ui/views/stage/gestures/plan-drag.ts';
 import {
@@ -32,8 +32,24 @@ interface ReadOptions extends Partial<Surface> {
   readonly before?: readonly PointerInput[];
 }
 
+interface DrawnStage {
+  readonly world: World;
+  readonly layout: StageLayout;
+  readonly radius: number;
+  readonly placeOf: (id: string) => Point;
+  /** The place of the title of the node's side. */
+  readonly islandOf: (id: string) => Point;
+  readonly read: (path: readonly Point[], options?: ReadOptions) => Intent | undefined;
+  readonly plan: (path: readonly Point[]) => Plan;
+}
+
 /** A stage without a browser, on which a pointer can follow a path. */
-export function stageOf(actions: readonly Action[] = [], nodes = 5, { width, height } = LAPTOP, order?: Sides) {
+export function stageOf(
+  actions: readonly Action[] = [],
+  nodes = 5,
+  { width, height } = LAPTOP,
+  order?: Sides,
+): DrawnStage {
   const world = worldAfter(initialWorld({ ...defaultRunConfig, nodes }), actions);
   const sides = order ?? orderSides(world.nodes, sidesOf(world));
   const layout = layOut(world.nodes, sides, ['c1'], roomOf(width, height, { hasTools: true }));
