@@ -39,7 +39,7 @@ export function canStartOutage({ event }: TimelineEvent): boolean {
  * But a missing event proves something only while the page gets that node's events. If the page has not heard one side since the
  * other side's event, that event alone counts. For the same reason, a side's evidence is never older than its last state report, or
  * than the end of its last silence. While a majority is silent, it may have another leader. So the result is the latest possible
- * contact. After a silence or a report, the note also has the latest contact that the events prove.
+ * contact. After a silence, a report or a long gap between the sides, the note also has the latest contact that the events prove.
  */
 export class ContactTracker {
   readonly #nodes = new Map<NodeId, TrackedNode>();
@@ -145,7 +145,9 @@ export class ContactTracker {
     );
     const provenUs = findMajorityUs((node) => (node === leader ? ownUs : findProvenContactUs(leader, node)));
     const lacksEvents = [...this.#nodes.values()].some((one) => Math.max(one.silentUntilUs, one.reportedUs) > provenUs);
-    return { leader: id, majorityUs, ...(lacksEvents && { provenUs }), heardUs };
+    // A node that wakes from a freeze reads old messages, so one side's event can be much later than the contact.
+    const isOneSided = contactUs - provenUs > DROP_US;
+    return { leader: id, majorityUs, ...((lacksEvents || isOneSided) && { provenUs }), heardUs };
   }
 }
 
