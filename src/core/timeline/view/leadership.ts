@@ -52,7 +52,11 @@ export function findLeadership(view: Pick<View, 'nodes' | 'world' | 'sabotages' 
   const electable = [...new Set([...present.outgoing, ...present.voters, ...view.world.nodes])].filter(
     (id) => isVoter(configurationFor(id), id) && mayAnswer(id, id) && reachesQuorum(id) && reachesOwnQuorum(id),
   );
-  if (electable.length === 0) return 'no-quorum';
+  if (electable.length === 0) {
+    // Only a node that runs and is in sight can tell the page of a revival or a heal.
+    const isHeard = (id: NodeId): boolean => view.world.machines[id]?.status === 'up' && !isHidden(id);
+    return view.world.nodes.some(isHidden) && !view.world.nodes.some(isHeard) ? 'unknown' : 'no-quorum';
+  }
   const mayLead = (one: NodeId): boolean => reachesQuorum(one, (id) => isHidden(id) || view.nodes[id]?.leader === one);
   if (electable.some((id) => isHidden(id) && mayLead(id))) return 'unknown';
   return electable.some((id) => !isHidden(id) && view.nodes[id]?.role.endsWith('candidate')) ? 'electing' : 'waiting';
