@@ -1,7 +1,7 @@
 import type { NodeId } from '../../../core/raft/types.ts';
 import type { EventBody } from '../../../core/timeline/events/event.ts';
 import type { Origin } from '../../../core/timeline/events/origin.ts';
-import { doubtsOf } from '../../../core/timeline/events/outage-types.ts';
+import { doubtsOf, type Outage as ViewOutage } from '../../../core/timeline/events/outage-types.ts';
 import type { Row } from '../../../core/timeline/export/excerpt.ts';
 import { isOutOfSight } from '../../../core/timeline/view/contact.ts';
 import { leadershipEvents } from '../../../core/timeline/view/fold-outages.ts';
@@ -56,7 +56,7 @@ const KEPT_OUTAGES = 64;
  * - It splits an outage if a write that was appended during it commits (`#interruptOutage`).
  *
  * An event with a `correction` goes to `#correctOutages` instead. The view after it has other outages for the last seconds, and they
- * replace the recent part of the list. The four rules are not applied to them again. A late event without a correction opens and
+ * replace the recent part of the list. Only the first rule applies to them again. A late event without a correction opens and
  * closes nothing, because its place in the timeline is not the time at which it happened.
  */
 export class OutageWriter {
@@ -194,7 +194,7 @@ export class OutageWriter {
     const isRecent = ({ end, isFirstWait }: Outage): boolean =>
       isFirstWait !== true && (end?.atUs ?? Infinity) >= fromUs;
     const former = [...takeWhere(outages, isRecent)];
-    const all = [...outagesIn(after, Infinity)].sort((one, other) => one.fromUs - other.fromUs);
+    const all = listJoinedOutages(after);
     const first = outages.at(-1);
     if (first?.isFirstWait === true && first.end === undefined) {
       if (all.some((one) => one.fromUs === 0 && one.toUs === Infinity)) return;
@@ -321,6 +321,18 @@ export function saysNothing(outage: Outage, { world }: View): boolean {
 function hasSetback({ leadership: { state }, leaderChanges }: View): boolean {
   const workingLeaders = state === 'leader' ? 1 : 0;
   return state === 'no-quorum' || leaderChanges.length > workingLeaders;
+}
+
+/** Returns the view's outages in order. One that starts at the moment of a repair continues the repaired one. */
+function listJoinedOutages(view: View): readonly ViewOutage[] {
+  const joined: ViewOutage[] = [];
+  for (const one of [...outagesIn(view, Infinity)].sort((first, second) => first.fromUs - second.fromUs)) {
+    const last = joined.at(-1);
+    if (last?.toUs === one.fromUs && view.interruptions.some(({ toUs }) => toUs === one.fromUs)) {
+      joined[joined.length - 1] = { ...last, toUs: one.toUs, ...(one.isLowerBound && { isLowerBound: true }) };
+    } else joined.push(one);
+  }
+  return joined;
 }
 
 /** Tells of the view's outage that ends at that time. */
