@@ -147,3 +147,32 @@ it('the headline does not count a follower whose stream is late as one that the 
   const { headlines } = await expectTruth({ run, faults: 'processes', troubles });
   expect(headlines.at(-1)?.text).toContain(`This page has no news from ${node}.`);
 });
+
+it('a reply that a frozen leader reads after the freeze does not prove that it had its majority until then', async () => {
+  const run = new TrueRun(1, { nodes: 3, preVote: false, checkQuorum: false });
+  const { leader } = run;
+  const [, frozen = ''] = run.followers;
+  run.waitForReply(frozen);
+  run.act({ type: 'pause', node: frozen }, { type: 'pause', node: leader });
+  run.wait(900);
+  run.act({ type: 'resume', node: leader });
+  run.wait(3);
+  run.act({ type: 'resume', node: frozen });
+  run.wait(2_000);
+  const { page, reopened } = await expectTruth({ run, faults: 'machines', troubles: [] });
+  for (const { outages } of [page, reopened]) expect(outages).toMatchObject([{ isLowerBound: true }]);
+});
+
+it('the headline does not deny a quorum while the page hears no node that could tell of a revival', async () => {
+  const run = new TrueRun(1, { nodes: 3 });
+  const { leader, followers } = run;
+  for (const node of followers) run.act({ type: 'kill', node });
+  run.wait(500);
+  const fromMs = run.nowMs;
+  run.wait(500);
+  for (const node of followers) run.act({ type: 'revive', node });
+  run.wait(2_000);
+  const troubles = run.nodes.map((node): Trouble => ({ type: 'silent', node, fromMs, toMs: run.nowMs }));
+  run.wait(3_000);
+  await expectTruth({ run, faults: 'commands', troubles, entry: leader });
+});

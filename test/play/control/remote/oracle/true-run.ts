@@ -1,6 +1,7 @@
 import { defaultRealNodeConfig } from '../../../../../src/core/driver/real-node-config.ts';
 import type { NodeId } from '../../../../../src/core/raft/types.ts';
 import { Simulator } from '../../../../../src/core/sim/simulator.ts';
+import type { TimelineEvent } from '../../../../../src/core/timeline/events/event.ts';
 import type { Action, TimedAction } from '../../../../../src/core/timeline/run/action.ts';
 import { isLinkCut } from '../../../../../src/core/timeline/run/links.ts';
 import type { RunConfig } from '../../../../../src/core/timeline/run/run.ts';
@@ -112,6 +113,17 @@ export class TrueRun {
   wait(milliseconds: number): void {
     this.#simulator.advance(this.#simulator.nowUs + milliseconds * 1_000);
     this.#simulator.takeEvents();
+  }
+
+  /** Waits until the node has just answered the leader, so that its reply is still on its way. */
+  waitForReply(node: NodeId): void {
+    const isReply = ({ actor, event }: TimelineEvent): boolean =>
+      actor === node && event.type === 'message-sent' && event.message.type === 'append-entries-reply';
+    const limitMs = this.nowMs + 1_000;
+    do {
+      if (this.nowMs > limitMs) throw new Error(`${node} sends no reply.`);
+      this.#simulator.advance(this.#simulator.nowUs + 1_000);
+    } while (!this.#simulator.takeEvents().some(isReply));
   }
 
   /** Waits until a leader has worked for that long. */
