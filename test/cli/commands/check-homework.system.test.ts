@@ -32,7 +32,10 @@ it('prints the table of the guide', async () => {
     `Name,Link\nAnn,${link}\nBob,${edited}\nCem,${link.slice(0, 200)}\n`,
   );
   expect(out.replaceAll('input', 'links.csv').split(/ +/)).toEqual(table.split(/ +/));
-  expect([code, note]).toEqual([1, 'Note: input:1 is read as a heading: Name, Link\n']);
+  expect([code, note]).toEqual([
+    1,
+    'Note: input:1 is read as a heading: Name, Link\nNote: input: The names are from the column “Name”.\n',
+  ]);
 });
 
 it.each([
@@ -46,6 +49,20 @@ it.each([
   ['a link that a mail program has wrapped', `Zoë Lee http://localhost/?url=${encodeURIComponent(link)}&data=1`],
 ])('reads %s', async (_, input) => {
   expect(await mark(['-'], input)).toMatchObject([0, { valid: true, rows: [{ name: 'Zoë Lee', moves: 1 }] }]);
+});
+
+it('shows the other cells of a row: whole in JSON, and shortened in the table', async () => {
+  const comment = 'I worked with Ann. '.repeat(40).trim();
+  const list = `Email,Name (lab partner),Link,Comment:\nbob@uni.example,Ann,${link},${comment}\n`;
+  const cells = [
+    { title: 'Email', text: 'bob@uni.example' },
+    { title: 'Name (lab partner)', text: 'Ann' },
+    { title: 'Comment:', text: comment },
+  ];
+  const notes = ['input: The names are from the column “Name (lab partner)”.'];
+  expect(await mark(['-'], list)).toMatchObject([0, { rows: [{ name: 'Ann', cells }], notes }]);
+  const { out } = await runInProcess(['check', task, '-'], list);
+  expect(out).toContain(` [Email: bob@uni.example] [Comment: ${comment.slice(0, 40)}…]\n`);
 });
 
 it('has a row for each line without a link, and for each link of a line', async () => {
@@ -63,7 +80,10 @@ it('marks a link without a name by its line, and says so once', async () => {
     { source: 'input:3', name: '', result: 'solved' },
     { source: 'input:4', name: '', result: 'solved' },
   ];
-  expect(await mark(['-'], list)).toMatchObject([1, { rows, notes: [expect.stringContaining('line number')] }]);
+  expect(await mark(['-'], list)).toMatchObject([
+    1,
+    { rows, notes: [expect.stringContaining('line number'), expect.stringContaining('“Name”')] },
+  ]);
   expect((await runInProcess(['check', task, '-'], list)).note.match(/line number/g)).toHaveLength(1);
 });
 

@@ -140,6 +140,17 @@ describe('A name on a line of its own', () => {
     expect(note).toMatch(/line number.*in each line/);
   });
 
+  it('is not taken from above after a title, if another link has text beside it', async () => {
+    expect(await readNames(`Week 3\nAnn\n${A}\nBob ${B}\nCem\n${A}`)).toEqual([
+      'Week 3|-',
+      'Ann|-',
+      '|A',
+      'Bob|B',
+      'Cem|-',
+      '|A',
+    ]);
+  });
+
   it('does not pass over the piece of another link', async () => {
     expect(await read(`Ann\n${wrap(A).split('\n')[1]}\n${B}`)).toEqual(['1|Ann|-', '3||B']);
   });
@@ -358,4 +369,127 @@ describe('A table that does not fit its heading', () => {
   ])('keeps the name (%#)', async (text, name) => {
     expect(await readNames(text)).toEqual([`${name}|A`]);
   });
+});
+
+describe('Another column with “name” in its title', () => {
+  it.each([
+    [
+      'the name is missing',
+      `ID,Name,Your first and last name,Link\n1,,Ann Lee,${A}\n2,Bob,Bob Ray,${B}`,
+      ['1, Ann Lee|A', 'Bob|B'],
+    ],
+    [
+      'the row has two links',
+      `Your name,Partner's name,Your link,Partner's link\nBob,Ann,${B},${A}\nCem,Dan,${B},`,
+      ['Bob, Ann|B?', 'Bob, Ann|A?', 'Cem|B'],
+    ],
+    [
+      'two students share the name',
+      `Surname,Forename,Link\nLee,Ann,${A}\nLee,Bob,\nKaya,Cem,${B}`,
+      ['Lee, Ann|A', 'Lee, Bob|-', 'Kaya|B'],
+    ],
+  ])('joins the name if %s, and in no other row', async (_, text, rows) => {
+    expect(await readNames(text)).toEqual(rows);
+  });
+
+  it('does not join the name for two attempts of one student', async () => {
+    expect(await readNames(`Name,Team name,Score,Link\nAnn,Red,3,${A}\nAnn,Red,5,${B}`)).toEqual(['Ann|A', 'Ann|B']);
+  });
+});
+
+it('Each of two links in a row names its column, and one note says whose work they can be', async () => {
+  const { links, columnNotes } = await readLinkList(
+    `Name,Link to your run,Link that you reviewed\nAnn,${A},${B}\nBob,${B},${B}`,
+  );
+  expect(links.map(({ column }) => column)).toEqual(['Link to your run', 'Link that you reviewed', undefined]);
+  expect(links[1]?.note).toBe('The link is from the column “Link that you reviewed”.');
+  expect(columnNotes?.[1]).toBe('A row with two different links, such as line 2, can hold another student’s work.');
+});
+
+it('A list whose results would repeat too much text is refused', async () => {
+  const links = Array.from({ length: 1_000 }, (_, at) => `#run=link${at}.2`).join(' ');
+  expect((await readLinkList(`Name,Link,Comment\nAnn,${links},${'x'.repeat(200_000)}`)).error).toContain('100,000,000');
+});
+
+it('In a random table, each cell that is no link appears with each result of its row', async () => {
+  const titles = [
+    'Name',
+    'Name (lab partner)',
+    'Surname',
+    'Forename',
+    'Partner’s name',
+    'Submitted by',
+    'Email',
+    'ID',
+    'Timestamp',
+    'Kuka',
+    'Score [points]',
+    'Comment',
+  ];
+  const linkTitles = ['Link', 'Your link', 'Partner’s link', 'Palautus'];
+  const texts = [
+    '',
+    '',
+    'Ann Lee',
+    'Lee',
+    'Lee',
+    'Zoë O’Neil',
+    'anonymous',
+    '7',
+    '2026-10-01 10:00',
+    'split 1 2 | 3 4 5',
+    'As Ann, but later; "sorry"',
+    'https://code.example/ann',
+  ];
+  const tables = fc.record({
+    separator: fc.constantFrom(',', ';', '\t'),
+    heading: fc
+      .tuple(
+        fc.subarray(titles, { minLength: 1, maxLength: 5 }),
+        fc.subarray(linkTitles, { minLength: 1, maxLength: 2 }),
+      )
+      .chain((parts) => fc.shuffledSubarray(parts.flat(), { minLength: parts.flat().length })),
+    picks: fc.array(fc.array(fc.nat(texts.length - 1), { minLength: 7, maxLength: 7 }), { minLength: 1, maxLength: 4 }),
+  });
+  const met = { titled: 0, pairs: 0, namelessRows: 0 };
+  const property = fc.asyncProperty(tables, async ({ separator, heading, picks }) => {
+    const rows = picks.map((row, at) =>
+      heading.map((title, column) => {
+        const pick = row[column] ?? 0;
+        if (!linkTitles.includes(title)) return texts[pick] ?? '';
+        return pick < 3 ? '' : `https://play.example/#run=link${at}-${column}.2`;
+      }),
+    );
+    const quote = (cell: string): string => (/[,;"]/.test(cell) ? `"${cell.replaceAll('"', '""')}"` : cell);
+    const text = [heading, ...rows].map((cells) => cells.map(quote).join(separator)).join('\n');
+    const { links, skipped } = await readLinkList(text);
+    const hasHeading = skipped.some(({ line }) => line === 1);
+    for (const [at, row] of rows.entries()) {
+      const results = links.filter(({ line }) => line === at + 2);
+      const hashes = row.flatMap((cell) => /run=.*/.exec(cell)?.[0] ?? []);
+      expect(
+        results.flatMap(({ hash }) => hash ?? []),
+        text,
+      ).toEqual(hashes);
+      for (const { name, cells = [], column, hash = '' } of results) {
+        for (const [place, cell] of row.entries()) {
+          if (cell === '' || cell.includes('run=')) continue;
+          const found = cells.filter((one) => one.text === cell).map(({ title }) => title);
+          // Without a known heading, a bar can separate cells, and a line of one cell is its own name.
+          const isInName =
+            !hasHeading && cell.split(' | ').every((part) => name.includes(part.replace(/^https.*/, '')));
+          expect(found.includes(heading[place] ?? '') || found.includes('') || isInName, `${cell} in\n${text}`).toBe(
+            true,
+          );
+        }
+        if (cells.some(({ title }) => title !== '')) met.titled += 1;
+        if (hasHeading && name === '') met.namelessRows += 1;
+        if (column === undefined) continue;
+        met.pairs += 1;
+        expect(row[heading.indexOf(column)], text).toContain(hash);
+      }
+    }
+  });
+  await fc.assert(property, { seed: 1, numRuns: 1_500 });
+  expect(Math.min(...Object.values(met))).toBeGreaterThan(20);
 });

@@ -9,12 +9,15 @@ import { readTask, type Task } from '../../../learn/challenges/play-challenge.ts
 import { expandPatterns } from '../../files/file-patterns.ts';
 import { readInputBytes } from '../../files/recording.ts';
 import { EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';
-import { type ListedLink, readLinkList, type SkippedLine } from './link-list.ts';
-import { looksLikeLink } from './list-cells.ts';
+import { type LinkList, type ListedLink, readLinkList, type SkippedLine } from './link-list.ts';
+import { looksLikeLink, type TitledCell } from './list-cells.ts';
 
 /** The most characters of a name in the table, and of any other text from a student. */
 const MAX_SHOWN_NAME = 60;
 const MAX_TEXT = 500;
+/** The most cells of a row in the table, and the most characters of a title and of a text there. JSON has all. */
+const MAX_SHOWN_CELLS = 12;
+const MAX_SHOWN_CELL = 40;
 
 const NO_LINK = 'There is no link with #run= here.';
 
@@ -23,11 +26,11 @@ interface Submission extends Omit<ListedLink, 'line'> {
   readonly source: string;
   /** Why the file of links cannot be read. */
   readonly error?: string;
-  /** The note on the whole list that the link is from. */
-  readonly listNote?: string | undefined;
+  /** The notes on the whole list that the link is from. */
+  readonly listNotes?: readonly string[];
 }
 
-type Row = Pick<Submission, 'source' | 'name'> & Mark;
+type Row = Pick<Submission, 'source' | 'name' | 'cells' | 'column'> & Mark;
 
 /** Marks links, and files of links, against the challenge in `file`. Returns the exit code. */
 export async function checkHomework(
@@ -40,24 +43,41 @@ export async function checkHomework(
   if ('error' in task) return reportError(terminal, options, task.error, EXIT.invalid);
   const submissions = await readSubmissions(given, terminal);
   const rows: Row[] = [];
-  for (const { source, name, hash, error, note } of submissions) {
+  for (const { source, name, hash, error, note, cells, column } of submissions) {
     terminal.progress(`Marking ${rows.length + 1} of ${submissions.length} …`);
     const mark = hash === undefined ? markUnreadable(error ?? NO_LINK) : await markLink(task, hash);
     const notes = note === undefined ? mark.notes : [...mark.notes, note];
-    rows.push({ source: clean(source), name: clean(name), ...mark, description: clean(mark.description), notes });
+    rows.push({
+      source: clean(source),
+      name: clean(name),
+      ...mark,
+      description: clean(mark.description),
+      notes,
+      cells,
+      column,
+    });
   }
   terminal.progress('');
   const { par } = task.challenge;
   const solved = rows.filter(({ result }) => result === 'solved').length;
   const valid = solved === rows.length;
   const summary = `Solved: ${solved} of ${rows.length}.${par === undefined ? '' : ` Par is ${par}.`}\n`;
-  const listNotes = [...new Set(submissions.flatMap(({ listNote }) => listNote ?? []))];
-  const value = { valid, solved, par, rows, ...(listNotes.length > 0 && { notes: listNotes }) };
+  const listNotes = [...new Set(submissions.flatMap(({ listNotes: notes = [] }) => notes))];
+  const value = { valid, solved, par, rows: rows.map(toJson), ...(listNotes.length > 0 && { notes: listNotes }) };
   printResult(terminal, options, value, formatRows(rows) + summary);
   for (const note of listNotes) terminal.note(`Note: ${note}\n`);
   if (submissions.some(({ error }) => error !== undefined)) return EXIT.invalid;
   if (valid) return EXIT.ok;
   return rows.every(({ result }) => result === 'solved' || result === 'unknown') ? EXIT.unknown : EXIT.no;
+}
+
+function toJson({ cells, column, ...row }: Row): object {
+  const whole = (text: string): string => oneLine(text, Infinity);
+  return {
+    ...row,
+    ...(column !== undefined && { column: whole(column) }),
+    ...(cells && { cells: cells.map(({ title, text }) => ({ title: whole(title), text: whole(text) })) }),
+  };
 }
 
 /** A student's text must neither control the terminal nor add a row. */
@@ -85,13 +105,14 @@ async function readSubmissions(given: readonly string[], terminal: Terminal): Pr
   const submissions: Submission[] = [];
   for (const [at, argument] of given.entries()) {
     if (looksLikeLink(argument) && !existsSync(argument)) {
-      const { links, skipped, note, error } = await readLinkList(argument);
+      const list = await readLinkList(argument);
+      const { links, skipped, error } = list;
       const source = `link ${at + 1}`;
       if (error !== undefined) submissions.push({ source, name: '', hash: undefined, error });
       noteSkipped(source, skipped, terminal);
       // An argument always gets a row, so that it cannot pass without being marked.
       const rows = links.length > 0 ? links : skipped.slice(0, 1);
-      for (const link of rows) submissions.push({ ...link, source, listNote: note && `${source}: ${note}` });
+      for (const link of rows) submissions.push({ ...link, source, listNotes: listNotesOf(source, list) });
     } else {
       for (const path of await expandPatterns([argument])) submissions.push(...(await readListFile(path, terminal)));
     }
@@ -106,12 +127,17 @@ async function readListFile(path: string, terminal: Terminal): Promise<readonly 
   if ('error' in bytes) return fail(bytes.error);
   const text = decodeSpreadsheet(bytes);
   if (text.includes('\0')) return fail('This is not a text file. Save it as CSV in UTF-8.');
-  const { links, skipped, note, error } = await readLinkList(text);
+  const list = await readLinkList(text);
+  const { links, skipped, error } = list;
   if (error !== undefined) return fail(error);
   if (links.length === 0) return fail('The file has no links.');
   noteSkipped(source, skipped, terminal);
-  const listNote = note && `${clean(source)}: ${note}`;
-  return links.map((link) => ({ ...link, source: `${source}:${link.line}`, listNote }));
+  const listNotes = listNotesOf(source, list);
+  return links.map((link) => ({ ...link, source: `${source}:${link.line}`, listNotes }));
+}
+
+function listNotesOf(source: string, { note, columnNotes = [] }: LinkList): readonly string[] {
+  return [note ?? [], columnNotes].flat().map((one) => `${clean(source)}: ${one}`);
 }
 
 function noteSkipped(source: string, skipped: readonly SkippedLine[], terminal: Terminal): void {
@@ -126,15 +152,25 @@ function noteSkipped(source: string, skipped: readonly SkippedLine[], terminal: 
 
 /** The result comes before the name, so that no name can pass for a result. */
 function formatRows(rows: readonly Row[]): string {
-  const cells = rows.map(({ source, result, moves, name, description, differs, notes }) => {
+  const lines = rows.map(({ source, result, moves, name, description, differs, notes, cells = [] }) => {
     const difference = differs.length === 0 ? [] : [`The link’s task differs in ${listed(differs)}.`];
     return [
       source,
       result,
       String(moves ?? '-'),
       oneLine(name, MAX_SHOWN_NAME) || '-',
-      [...difference, description, ...notes].join(' '),
+      [...difference, description, ...notes, ...formatCells(cells)].join(' '),
     ];
   });
-  return formatTable([['SOURCE', 'RESULT', 'MOVES', 'NAME', 'DETAILS'], ...cells]);
+  return formatTable([['SOURCE', 'RESULT', 'MOVES', 'NAME', 'DETAILS'], ...lines]);
+}
+
+/** The cells that the name does not show. They come last, so that no answer can pass for a result or a note. */
+function formatCells(cells: readonly TitledCell[]): readonly string[] {
+  const others = cells.filter(({ isInName }) => !isInName);
+  const shown = others.slice(0, MAX_SHOWN_CELLS).map(({ title, text }) => {
+    const label = title === '' ? '' : `${oneLine(title.replace(/:$/, ''), MAX_SHOWN_CELL)}: `;
+    return `[${label}${oneLine(text, MAX_SHOWN_CELL)}]`;
+  });
+  return others.length > shown.length ? [...shown, `and ${others.length - shown.length} more cells`] : shown;
 }

@@ -1,7 +1,8 @@
 import { decodeHTMLStrict } from 'entities/decode';
 import { countOf } from '../../../core/base/text.ts';
-import { type ListRow, looksLikeLink, readName, splitCells } from './list-cells.ts';
-import { readLayout } from './list-layout.ts';
+import { type ListRow, looksLikeLink, readName, removeRunLinks, splitCells, type TitledCell } from './list-cells.ts';
+import { type Layout, readLayout } from './list-layout.ts';
+import { describeColumns, quoteTitle } from './list-names.ts';
 import { findHashes, isLikePiece, joinWrappedLinks, REMOVED_LINE } from './wrapped-links.ts';
 
 /** A link that was handed in, or a line that lacks one. */
@@ -13,6 +14,10 @@ export interface ListedLink {
   readonly hash: string | undefined;
   /** Says which line is ambiguous, and why. */
   readonly note?: string | undefined;
+  /** The cells of its row, without the links. Undefined for a plain line. */
+  readonly cells?: readonly TitledCell[] | undefined;
+  /** The title of the link's column, if its row has two different links. */
+  readonly column?: string | undefined;
 }
 
 /** A line that is not a student: a heading or a title, or a piece of a link whose start is missing. */
@@ -26,6 +31,8 @@ export interface LinkList {
   readonly skipped: readonly SkippedLine[];
   /** Says what the list leaves open about its names, and how to save it. */
   readonly note?: string | undefined;
+  /** Say how the columns of a table were read. */
+  readonly columnNotes?: readonly string[];
   /** Why the list is refused. It then has no rows. */
   readonly error?: string;
 }
@@ -38,6 +45,9 @@ const MAX_RECORDS = 3 * MAX_ROWS;
 const MAX_LINE_LENGTH = 500_000;
 /** Each word is tested for a link. One row can have any number of lines, because a cell in quotes can. */
 const MAX_WORDS = 2_000_000;
+/** Each link repeats the cells of its row. A cell counts with its title, and with some characters for the JSON around it. */
+const MAX_REPEATED_LENGTH = 100_000_000;
+const CELL_OVERHEAD = 30;
 const TOO_LONG = refuse(`The list has more than the limit of ${countOf(MAX_ROWS)} rows.`);
 /** A shorter word without a link before it can be a user name. */
 const MIN_LONE_PIECE = 40;
@@ -61,28 +71,31 @@ export async function readLinkList(written: string): Promise<LinkList> {
   // A page of a course can leave `&amp;` in its export. Its semicolon separates no cells.
   const decoded = written.replaceAll(/&#?\w+;/g, (entity) => decodeHTMLStrict(entity).replace(/\s/, ' '));
   if (hasTooManyLinks(decoded)) return TOO_LONG;
-  const plain = decoded
-    .replaceAll(QUOTE_OR_FENCE, '')
-    .replaceAll(MARKDOWN_ROW, (row) => (/^[-|: ]+$/.test(row) ? '' : row.replaceAll('|', '\t')));
-  const { text, brokenUntil } = await joinWrappedLinks(plain);
-  const rows: ListRow[] = [];
-  for (const row of readRows(text)) {
-    if (rows.length === MAX_RECORDS) return TOO_LONG;
-    const word = row.cells.join(' ');
-    const isPiece =
-      !looksLikeLink(word) && isLikePiece(word) && (rows.at(-1)?.kind === 'piece' || word.length >= MIN_LONE_PIECE);
-    rows.push(isPiece ? { ...row, kind: 'piece' } : row);
-  }
-  const layout = readLayout(rows);
+  const read = await readPlainOrMarkdown(decoded.replaceAll(QUOTE_OR_FENCE, ''));
+  if (read === undefined) return TOO_LONG;
+  const { layout, brokenUntil } = read;
   const students = layout.rows.filter(({ kind }) => kind !== 'piece');
-  const links = students.flatMap(({ line, name, hashes, note }): ListedLink[] => {
-    if (hashes.length === 0) return [{ line, name, hash: undefined, note }];
+  let repeatedLength = 0;
+  const links = students.flatMap((row): ListedLink[] => {
+    const { line, name, hashes, note } = row;
+    const cells = listCells(row);
+    for (const { title, text } of cells ?? [])
+      repeatedLength += Math.max(1, hashes.length) * (title.length + text.length + CELL_OVERHEAD);
+    if (hashes.length === 0) return [{ line, name, hash: undefined, note, cells }];
+    const columns = hashes.length > 1 ? findLinkColumns(row) : undefined;
     return hashes.map((hash) => {
       const last = brokenUntil.get(hash);
       const broken = last && `The pieces of this link up to line ${last} do not give a whole link.`;
-      return { line, name, hash, note: [broken, note].filter(Boolean).join(' ') || undefined };
+      const column = columns?.get(hash);
+      const origin = column && `The link is from the column ${quoteTitle(column)}.`;
+      return { line, name, hash, note: [origin, broken, note].filter(Boolean).join(' ') || undefined, cells, column };
     });
   });
+  if (repeatedLength > MAX_REPEATED_LENGTH) {
+    return refuse(
+      `The rows of the results would have more than the limit of ${countOf(MAX_REPEATED_LENGTH)} characters. Delete the columns that you do not need.`,
+    );
+  }
   if (links.length > MAX_ROWS) return TOO_LONG;
   const skipped = [...layout.headings, ...layout.rows.filter(({ kind }) => kind === 'piece')].map(
     ({ kind, line, name }): SkippedLine => ({
@@ -92,7 +105,57 @@ export async function readLinkList(written: string): Promise<LinkList> {
       hash: undefined,
     }),
   );
-  return { links, skipped, note: layout.note };
+  return { links, skipped, note: layout.note, columnNotes: describeColumns(students) };
+}
+
+interface ReadList {
+  readonly layout: Layout;
+  readonly brokenUntil: ReadonlyMap<string, number>;
+}
+
+/** A `|` separates cells, unless the heading of a table has another separator. Then it is text, as in the answer `split 1 2 | 3`. */
+async function readPlainOrMarkdown(text: string): Promise<ReadList | undefined> {
+  const withTabs = text.replaceAll(MARKDOWN_ROW, (row) => (/^[-|: ]+$/.test(row) ? '' : row.replaceAll('|', '\t')));
+  if (withTabs === text) return readText(text);
+  const asWritten = await readText(text);
+  const { written = '', cells = [] } = asWritten?.layout.headings.at(-1) ?? {};
+  const isTable = cells.length > 1 && asWritten?.layout.rows.some(({ columns }) => columns !== undefined) === true;
+  const isMarkdown = written.search(MARKDOWN_ROW) === 0 && !/[\t"]/.test(written);
+  return isTable && !isMarkdown ? asWritten : readText(withTabs);
+}
+
+/** Undefined if there are too many rows. */
+async function readText(plain: string): Promise<ReadList | undefined> {
+  const { text, brokenUntil } = await joinWrappedLinks(plain);
+  const rows: ListRow[] = [];
+  for (const row of readRows(text)) {
+    if (rows.length === MAX_RECORDS) return undefined;
+    const word = row.cells.join(' ');
+    const isPiece =
+      !looksLikeLink(word) && isLikePiece(word) && (rows.at(-1)?.kind === 'piece' || word.length >= MIN_LONE_PIECE);
+    rows.push(isPiece ? { ...row, kind: 'piece' } : row);
+  }
+  return { layout: readLayout(rows), brokenUntil };
+}
+
+/** Without a heading, the name is all the text of a row but its times and addresses. */
+function listCells({ columns, cells, name, hashes }: ListRow): readonly TitledCell[] | undefined {
+  const hidesText = cells.length > 1 || (name === '' && hashes.length === 0);
+  const all = columns ?? (hidesText ? cells.map((text) => ({ title: '', text, isInName: true })) : undefined);
+  return all?.map((cell) => ({ ...cell, text: removeRunLinks(cell.text) })).filter(({ text }) => text !== '');
+}
+
+/** The title of the first column that has each link. */
+function findLinkColumns({ columns = [] }: ListRow): ReadonlyMap<string, string> {
+  const titled = columns.filter(({ title }) => title !== '').reverse();
+  return new Map(
+    titled.flatMap(({ title, text }) =>
+      text
+        .split(/\s+/)
+        .flatMap(findHashes)
+        .map((hash) => [hash, title] as const),
+    ),
+  );
 }
 
 function refuse(error: string): LinkList {

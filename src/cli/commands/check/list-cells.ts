@@ -16,6 +16,17 @@ export interface ListRow {
   readonly startsBlock: boolean;
   /** Says what is ambiguous about the row. */
   readonly note?: string;
+  /** Set below the heading of a table: the cells that are not empty. */
+  readonly columns?: readonly TitledCell[];
+}
+
+/** A cell of a table. */
+export interface TitledCell {
+  /** As the heading has it. Empty if the row does not fit the heading. */
+  readonly title: string;
+  readonly text: string;
+  /** True if the name of its row has this text. */
+  readonly isInName: boolean;
 }
 
 interface Cell {
@@ -61,6 +72,11 @@ export function readName(cells: readonly string[]): string {
     )
     .filter((cell) => cell !== '' && !TIME.test(cell))
     .join(', ');
+}
+
+/** The text of a cell without the links of runs and stories. */
+export function removeRunLinks(cell: string): string {
+  return cell.replaceAll(/\S+/g, (word) => (findHashes(word).length > 0 ? removeLink(word) : word)).trim();
 }
 
 function removeLink(word: string): string {

@@ -1,3 +1,4 @@
+import { nameRows, type TableRow } from './list-names.ts';
 import { hasLink, type ListRow, looksLikeLink, readName, splitCells } from './list-cells.ts';
 
 /** The rows of a list with their names, and what the list leaves open about these. */
@@ -33,14 +34,16 @@ export function isColumnHeading({ cells }: ListRow, first: ListRow | undefined):
 
 /**
  * Takes the names from their columns, because another answer can mention another student. A row that does not fit the heading keeps
- * all its text. If groups are side by side, a row has several students, so its links get no name.
+ * all its text. If groups are side by side, a row has several students, so its links get no name. Any of this can be wrong, so each
+ * row also keeps all its cells with their titles.
  */
 export function readColumns(heading: ListRow, rows: readonly ListRow[]): NamedRows {
   const separator = findSeparator(heading);
   const split = ({ written }: ListRow): readonly string[] =>
     Array.from(splitCells(written, separator), ({ text }) => text);
   // The columns of a second group can have a number or a letter, as in `Name 2` and `Group B`.
-  const titles = split(heading).map((cell) =>
+  const written = split(heading);
+  const titles = written.map((cell) =>
     readTitle(cell)
       .replace(/(?:[ ._]?\d\d?| [A-Z])$/, '')
       .toLowerCase(),
@@ -49,26 +52,43 @@ export function readColumns(heading: ListRow, rows: readonly ListRow[]): NamedRo
   const hasNames = titles.some((title) => NAME.test(title));
   const hasLinkTitle = linkTitles.size > 0;
   const linkColumns = new Set(titles.flatMap((title, at) => (LINK.test(title) ? at : [])));
-  const named = rows.map((row) => {
+  const findColumns = (pattern: RegExp): readonly number[] =>
+    titles.flatMap((title, at) => (pattern.test(title) ? at : []));
+  const [nameColumns, identityColumns] = [findColumns(NAME_OR_STUDENT), findColumns(IDENTITY)];
+  const table = rows.map((row): TableRow => {
     const cells = split(row);
     const places = cells.flatMap((cell, at) => (looksLikeLink(cell) ? at : []));
     const isShifted = hasLinkTitle && places.length > 0 && !places.some((at) => LINK.test(titles[at] ?? ''));
     for (const at of places) linkTitles.add(titles[at] ?? '');
     for (const at of places) if (at < titles.length && (!isShifted || titles[at] === '')) linkColumns.add(at);
-    if (!hasNames || isShifted || cells.slice(titles.length).some(Boolean)) return row;
-    const read = (column: RegExp): string => readName(cells.filter((_, at) => column.test(titles[at] ?? '')));
+    const fits = !isShifted && !cells.slice(titles.length).some(Boolean);
+    if (!hasNames || !fits) return { row, cells, fits, source: 'all' };
+    const hasText = (columns: readonly number[]): boolean => readName(columns.map((at) => cells[at] ?? '')) !== '';
+    if (hasText(nameColumns)) return { row, cells, fits, source: nameColumns };
     const isNameless = hasLink(row) && cells.length >= titles.length;
-    return { ...row, name: read(NAME_OR_STUDENT) || read(IDENTITY) || (isNameless ? '' : row.name) };
+    return {
+      row,
+      cells,
+      fits,
+      source: hasText(identityColumns) || isNameless ? identityColumns : 'all',
+      lacksName: true,
+    };
   });
   if (hasGroups(titles, linkTitles)) {
     return {
-      rows: rows.map((row) => (hasLink(row) ? { ...row, name: '' } : row)),
+      rows: nameRows(
+        table.map((one) => ({ ...one, source: hasLink(one.row) ? 'none' : 'all' })),
+        written,
+      ),
       doubt: `Line ${heading.line} repeats its columns, so a row can have several students. Each link is marked by its line number, and a student without a link can lack a row.`,
     };
   }
-  if (!mayHaveGroups(titles, [...linkColumns])) return { rows: named };
+  if (!mayHaveGroups(titles, [...linkColumns])) return { rows: nameRows(table, written) };
   return {
-    rows,
+    rows: nameRows(
+      table.map((one) => ({ ...one, source: 'all' })),
+      written,
+    ),
     doubt: `Line ${heading.line} has another column between two columns of links, so a row can have several students. Each link has all the text of its row as its name.`,
   };
 }

@@ -2,7 +2,7 @@ import { hasLink, type ListRow } from './list-cells.ts';
 import { describeGroups, isColumnHeading, readColumns } from './list-columns.ts';
 import { moveNames } from './list-pairs.ts';
 
-interface Layout {
+export interface Layout {
   readonly headings: readonly ListRow[];
   readonly rows: readonly ListRow[];
   /** Says what the list leaves open about its names, and how to save it. */
