@@ -61,7 +61,7 @@ const nodeFlags: Readonly<Record<string, string[]>> = {
 };
 
 const setupFiles = ['test/setup.ts'];
-const domSetupFiles = [...setupFiles, 'test/ui/fail-on-warnings.ts'];
+const domSetupFiles = [...setupFiles, 'test/ui/fail-on-warnings.ts', 'test/ui/finish-imports.ts'];
 
 export default defineConfig({
   test: {
