@@ -98,7 +98,7 @@ it('New keeps the mode By hand, and starts the cluster that is nearest to the pa
 it('Faults splits the vote, as one step of Undo and Redo', async () => {
   const page = await openPaused();
   await playUntil(page, ({ nodes }) => nodes.every(({ commitIndex }) => commitIndex > 0), 'all nodes follow');
-  const split = page.locator('.caption').getByText(/was split/);
+  const split = page.locator('.caption').getByText(/split the vote/);
   await findButton(page, 'Faults').click();
   await page.getByRole('menuitem', { name: 'Try a split vote' }).click();
   await split.waitFor();
