@@ -79,8 +79,9 @@ export async function readLinkList(written: string): Promise<LinkList> {
   const links = students.flatMap((row): ListedLink[] => {
     const { line, name, hashes, note } = row;
     const cells = listCells(row);
-    for (const { title, text } of cells ?? [])
+    for (const { title, text } of cells ?? []) {
       repeatedLength += Math.max(1, hashes.length) * (title.length + text.length + CELL_OVERHEAD);
+    }
     if (hashes.length === 0) return [{ line, name, hash: undefined, note, cells }];
     const columns = hashes.length > 1 ? findLinkColumns(row) : undefined;
     return hashes.map((hash) => {

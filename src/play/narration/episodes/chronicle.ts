@@ -198,8 +198,9 @@ export class ChronicleWriter {
         this.#followWorld(row.after, noted);
         return;
       case 'state-report':
-        if (chronicle.applied.size === 0)
+        if (chronicle.applied.size === 0) {
           chronicle.committedBefore = Math.max(chronicle.committedBefore, event.report.commitIndex);
+        }
         this.#followWorld(row.after, noted);
         return;
       case 'commit-advanced': {

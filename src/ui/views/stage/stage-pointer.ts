@@ -97,14 +97,7 @@ export function useStagePointer({
   const isPressing = ({ pointerId }: PointerEvent): boolean => press.current?.pointer.id === pointerId;
   const isDragging = (): boolean => press.current?.drag !== undefined;
   const move = (event: PointerEvent<HTMLDivElement>): void => {
-    const pointer = pointerOf(event);
-    // A busy page gets one event for many moves, and a curve would lose its shape without them.
-    const moves =
-      'getCoalescedEvents' in globalThis.PointerEvent.prototype ? event.nativeEvent.getCoalescedEvents() : [];
-    const { left, top } = event.currentTarget.getBoundingClientRect();
-    for (const { clientX, clientY } of moves.length > 0 ? moves : [event]) {
-      take({ type: 'move', pointer, at: { x: (clientX - left) / zoom, y: (clientY - top) / zoom } });
-    }
+    for (const at of listMoves(event, zoom)) take({ type: 'move', pointer: pointerOf(event), at });
   };
   const handlers = {
     onPointerDown(event: PointerEvent<HTMLDivElement>): void {
@@ -236,6 +229,14 @@ function canScrollPage(): boolean {
 function pointOf(event: MouseEvent, zoom: number): Point {
   const { left, top } = event.currentTarget.getBoundingClientRect();
   return { x: (event.clientX - left) / zoom, y: (event.clientY - top) / zoom };
+}
+
+/** A busy page gets one event for many moves, and a curve would lose its shape without them. */
+function listMoves(event: PointerEvent, zoom: number): readonly Point[] {
+  const moves = 'getCoalescedEvents' in globalThis.PointerEvent.prototype ? event.nativeEvent.getCoalescedEvents() : [];
+  const { left, top } = event.currentTarget.getBoundingClientRect();
+  const places: readonly Pick<MouseEvent, 'clientX' | 'clientY'>[] = moves.length > 0 ? moves : [event];
+  return places.map(({ clientX, clientY }) => ({ x: (clientX - left) / zoom, y: (clientY - top) / zoom }));
 }
 
 function pointerOf({ pointerId, pointerType, isPrimary }: PointerEvent): Pointer {

@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../../core/raft/types.ts';
 import type { Action, DirectedLink } from '../../../../core/timeline/run/action.ts';
-import { linkKey, linksOfKeys } from '../../../../core/timeline/run/links.ts';
+import { linksOfKeys } from '../../../../core/timeline/run/links.ts';
 import { changeWorld, type World } from '../../../../core/timeline/run/world.ts';
 import { createNonce } from '../../../../adapter/protocol/attach-protocol.ts';
 import type { NodeConnection } from '../../../../adapter/protocol/node-connection.ts';
