@@ -210,6 +210,8 @@ function describeActions(control: () => Promise<ClusterControl>, isReal: boolean
             ({ commitIndex, lastLogIndex }) =>
               commitIndex === lastLogIndex && commitIndex === now.nodes[1]?.lastLogIndex,
           );
+      // A new leader changes no members until it has committed an entry of its term.
+      await until(cluster, settled);
       expect(await cluster.addNode({ voter: false })).toBe('n4');
       expect((await until(cluster, settled)).nodes[3]?.membership).toBe('learner');
       await cluster.promote('n4');
