@@ -11,7 +11,7 @@ import type { RemoteNodesOptions } from './options.ts';
 
 /** A worker that has started after a sleep has another clock than its page. A smaller difference is taken for a delay. */
 const MAX_WORKER_LAG_US = 1_000_000;
-/** The first events of a connection are always older than it, by its latency. They count as late only beyond this. */
+/** The first events of a connection are always older than it, by its latency. Beyond this, it starts with a backlog of late events. */
 const MAX_FIRST_WAIT_US = 50_000;
 
 /** Moves the nodes' events to the page's clock, and passes on what they reveal about processes, tabs and links. */
@@ -24,6 +24,8 @@ export class EventIntake {
   readonly #cuts: LinkCuts;
   /** The node whose events have last come from this page's worker, and not through a connection. */
   #workerNode: NodeId | undefined;
+  /** When each node's last connection with a backlog began. */
+  readonly #backlogsUs = new Map<NodeId, number>();
 
   constructor(
     options: RemoteNodesOptions,
@@ -44,6 +46,7 @@ export class EventIntake {
       onChange: (node, state) => {
         // The marks of this page's own node come through other nodes, but its events do not.
         if (state === 'live' || node !== this.#workerNode) known.hearing.change(node, state, known.nowUs());
+        if (state === 'late') cuts.noteLate(node);
       },
     });
   }
@@ -87,7 +90,9 @@ export class EventIntake {
       if (event.type === 'state-report') this.#otherTabs.updateConfiguration(actor, event.report.configuration);
       const placed = mapTimes({ ...timed, event }, (momentUs) => toPageTime(momentUs - excessUs));
       const happenedUs = toOwnTime(atUs - excessUs);
-      const isLate = connection !== undefined && placed.atUs - happenedUs > MAX_FIRST_WAIT_US;
+      const waitUs = connection === undefined ? 0 : placed.atUs - happenedUs;
+      if (waitUs > MAX_FIRST_WAIT_US) this.#backlogsUs.set(node, attachedUs);
+      const isLate = waitUs > 0 && this.#backlogsUs.get(node) === attachedUs;
       converted.push(isLate ? { ...placed, isLate, happenedUs } : placed);
       streams.set(stream, converted);
       this.#liveness.noteEvent(stream, toPageTime(atUs));
