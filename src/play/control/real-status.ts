@@ -39,7 +39,7 @@ export interface RealNode {
   readonly isRemoved?: boolean;
   /** True for a member that another program has started. Its process and its links cannot be changed. */
   readonly isStartedElsewhere?: boolean;
-  /** True while links of it stay cut, because a heal cannot reach it. */
+  /** True while it is silent and has not confirmed a heal. Its links count as cut until then. */
   readonly awaitsHeal?: true;
   readonly isConnected: boolean;
   readonly roundTripUs: number | undefined;

@@ -14,7 +14,7 @@ interface ConditionChipsProps {
   readonly conditions: readonly LinkCondition[];
   readonly disks: readonly DiskCondition[];
   readonly hasManualElections: boolean;
-  /** The real nodes that a heal has not reached. */
+  /** The silent real nodes that have not confirmed a heal. */
   readonly unhealed: readonly NodeId[];
   /** False on a stage that is only a picture. */
   readonly canEnd: boolean;
@@ -39,7 +39,7 @@ export function ConditionChips({
     >
       {unhealed.length > 0 && (
         <li className="floating" data-condition="heal">
-          <span>{`The heal has not reached ${listed(listFew(unhealed, 2))}`}</span>
+          <span>{`The heal waits for ${listed(listFew(unhealed, 2))}`}</span>
         </li>
       )}
       {hasManualElections && <ElectionsChip canEnd={canEnd} />}

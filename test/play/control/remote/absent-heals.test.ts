@@ -60,7 +60,8 @@ class LinkHolder {
     }
     if (frame.type !== 'hello') return;
     const nodes = ids.map((id) => ({ id, addresses: [`${id}:1`] }));
-    this.#send(page, { type: 'welcome', cluster: 'c', node, nodes, config: defaultRunConfig, unsupported: {} });
+    const config = defaultRunConfig;
+    this.#send(page, { type: 'welcome', cluster: 'c', node, nodes, config, unsupported: {}, reportsProgress: true });
     const role = node === 'n1' ? 'leader' : 'follower';
     const report = {
       ...eventBodies['state-report'][0].report,
@@ -72,6 +73,11 @@ class LinkHolder {
       type: 'events',
       events: [{ atUs: nowUs(), actor: node, event: { type: 'state-report', report } }],
     });
+    const socket = this.#sockets.get(page);
+    setInterval(() => {
+      if (this.#sockets.get(page) !== socket) return;
+      this.#send(page, { type: 'events', events: [], complete: { [node]: nowUs() } });
+    }, 50);
     if (this.cuts.size > 0) {
       this.#report(page, { type: 'cut', links: [...this.cuts].map((to) => ({ from: node, to })) });
     }
@@ -89,7 +95,10 @@ async function open(name: string) {
   const attaching = RemoteCluster.attach({
     address: 'ws://n1:1',
     openSocket: (url) => (nodes.find(({ id }) => url.includes(id)) ?? nodes[0]).accept(name),
-    frames: () => () => undefined,
+    frames: (callback) => {
+      const timer = setInterval(() => callback(performance.now()), 100);
+      return () => clearInterval(timer);
+    },
     nowUs,
     clientName: name,
   });
@@ -99,15 +108,16 @@ async function open(name: string) {
   page.subscribe((update) => void (update.type === 'notice' && notices.push(update.message)));
   // Loads the rules for actions, which takes real time.
   await page.act({ type: 'cut', links: [{ from: 'n1', to: 'n9' }] }).catch(() => undefined);
-  const act = (action: Action, withinMs = 100) => Promise.all([page.act(action), pass(withinMs)]);
+  const act = (action: Action, withinMs = 200) => Promise.all([page.act(action), pass(withinMs)]);
+  const status = async () => (await Promise.all([page.status(), pass(200)]))[0];
   const read = async () => {
-    const { cuts, clock } = await page.status();
+    const { cuts, clock } = await status();
     return { cuts: cuts.length, waiting: clock.real?.nodes.filter(({ awaitsHeal }) => awaitsHeal).map(({ id }) => id) };
   };
   /** The cuts of n3's links that the timeline tells as actions. */
   const countToldCuts = async () => {
-    await page.status();
-    return (await page.events()).filter(
+    const [events] = await Promise.all([page.events(), pass(200)]);
+    return events.filter(
       ({ event }) =>
         event.type === 'action' &&
         event.action.type === 'cut' &&
@@ -115,7 +125,7 @@ async function open(name: string) {
         event.isInitial !== true,
     ).length;
   };
-  return { page, act, read, notices, countToldCuts };
+  return { page, act, status, read, notices, countToldCuts };
 }
 
 const isolate: Action = { type: 'isolate', node: 'n3' };
@@ -144,10 +154,11 @@ it.each([
 });
 
 it('the network is told as repaired only when the heal has arrived', async () => {
-  const { page, act } = await open('a');
+  const { page, act, status } = await open('a');
   const tell = async () => {
-    const { clock } = await page.status();
-    const narrated = narrateEvents(await page.events(), { ...defaultRunConfig, nodes: 3 }, clock.nowUs);
+    const { clock } = await status();
+    const [events] = await Promise.all([page.events(), pass(200)]);
+    const narrated = narrateEvents(events, { ...defaultRunConfig, nodes: 3 }, clock.nowUs);
     const excerpt = excerptOf(narrated.timeline, {}, { seed: 0, provenance: provenanceOf(clock) });
     const titles = finish(createReport(excerpt)).episodes.map(({ title }) => title);
     return {
@@ -166,11 +177,16 @@ it('the network is told as repaired only when the heal has arrived', async () =>
   expect((await tell()).titles).toEqual(['A heal does not reach n3', 'The network is repaired']);
 });
 
-it('a heal reaches a node whose absence the page had not noticed yet', async () => {
+it('a heal does not wait for a node that has just gone, and reaches it later', async () => {
   const a = await open('a');
   await a.act(isolate);
   nodes[2].hiddenFrom = ['a'];
-  await a.act(heal, NOTICE_MS);
+  const onDone = vi.fn();
+  void a.page.act(heal).then(onDone);
+  await pass(1_300);
+  expect(onDone).toHaveBeenCalled();
+  expect(await a.read()).toEqual({ cuts: 2, waiting: ['n3'] });
+  await pass(NOTICE_MS);
   expect(await a.read()).toEqual({ cuts: 2, waiting: ['n3'] });
   await hide([nodes[2]], []);
   expect(nodes[2].cuts.size).toBe(0);
@@ -193,7 +209,7 @@ it('a heal that has no answer yet is not sent after a newer cut', async () => {
   nodes[2].hiddenFrom = ['a', 'b'];
   const healing = a.page.act(heal);
   await pass(100);
-  await b.act(isolate);
+  await b.act(isolate, 1_300);
   await Promise.all([healing, pass(NOTICE_MS)]);
   await hide([nodes[2]], []);
   expect(nodes.map(({ cuts }) => cuts.size)).toEqual([1, 1, 2]);

@@ -29,6 +29,8 @@ export class LinkCuts {
   readonly #deferred = new Map<NodeId, CommandTag | undefined>();
   /** The cuts of each returning node that have ended, unless its report has them. */
   readonly #doubted = new Map<NodeId, readonly DirectedLink[]>();
+  /** The heals that were sent, and whose commands wait for an answer. */
+  readonly #unanswered = new Set<{ readonly node: NodeId; readonly stopWaiting: () => void }>();
   readonly #options: RemoteNodesOptions;
   readonly #known: KnownWorld;
   readonly #connections: NodeConnections;
@@ -56,7 +58,8 @@ export class LinkCuts {
   }
 
   awaitsHeal(node: NodeId): boolean {
-    return this.#isUnreachable(node) && this.#waitingHeals.list().some(({ from }) => from === node);
+    const isSilent = this.#isUnreachable(node) || this.#known.hearing.isLate(node);
+    return isSilent && this.#waitingHeals.list().some(({ from }) => from === node);
   }
 
   listCutsFrom(node: NodeId): readonly DirectedLink[] {
@@ -75,10 +78,35 @@ export class LinkCuts {
   }
 
   /**
-   * Sends a heal, and keeps it until its node has answered. A page notices only after some seconds that a node has gone, and the heal
-   * then waits for that node. Rejects if a node refuses it.
+   * Sends a heal. Resolves when its node has answered, or when the page no longer waits for that node's stream: the page learns only
+   * some seconds later whether the node has gone. Rejects if the node refuses the heal before that. A later refusal is a problem.
    */
-  async sendHeal(node: NodeId, links: readonly DirectedLink[], send: () => Promise<void>): Promise<void> {
+  sendHeal(node: NodeId, links: readonly DirectedLink[], send: () => Promise<void>): Promise<void> {
+    const delivery = this.#deliverHeal(node, links, send);
+    const silence = new Promise<void>((resolve) => {
+      const stopWaiting = (): void => {
+        resolve();
+        delivery.catch((error: unknown) => this.#options.onProblem(errorMessage(error)));
+      };
+      const heal = { node, stopWaiting };
+      const forget = (): boolean => this.#unanswered.delete(heal);
+      this.#unanswered.add(heal);
+      delivery.then(forget, forget);
+    });
+    return Promise.race([delivery, silence]);
+  }
+
+  /** Call while the page goes on without the events of that node. */
+  noteLate(node: NodeId): void {
+    for (const heal of this.#unanswered) {
+      if (heal.node !== node) continue;
+      this.#unanswered.delete(heal);
+      heal.stopWaiting();
+    }
+  }
+
+  /** Keeps the heal until its node has answered. If the connection is lost first, the heal waits for that node. */
+  async #deliverHeal(node: NodeId, links: readonly DirectedLink[], send: () => Promise<void>): Promise<void> {
     this.#waitingHeals.add(links, this.#options.nowUs());
     try {
       await send();
@@ -108,7 +136,7 @@ export class LinkCuts {
     this.defer(node, { type, links }, command);
     if (type === 'cut') return this.#heldCuts.add(links);
     this.#heldCuts.drop(links);
-    this.sendHeal(node, links, () => this.#commands.execute(node, { type, links }, command)).catch(() => undefined);
+    this.#deliverHeal(node, links, () => this.#commands.execute(node, { type, links }, command)).catch(() => undefined);
   }
 
   /** Call when a paused node resumes, or just before. */
@@ -170,7 +198,9 @@ export class LinkCuts {
       cuts.length > 0 && this.#commands.execute(through, { type: 'cut', links: cuts }, this.#deferred.get(node)),
       // A command of its own, because the episode of the person's heal has ended without this node.
       heals.length > 0 &&
-        this.sendHeal(node, heals, () => this.#commands.execute(through, heal, { id: createNonce(), action: heal })),
+        this.#deliverHeal(node, heals, () =>
+          this.#commands.execute(through, heal, { id: createNonce(), action: heal }),
+        ),
     ]);
   }
 
