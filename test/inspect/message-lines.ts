@@ -9,6 +9,7 @@ export const etcdLines = {
   'etcd-database-damaged': 'panic: freepages: failed to get all reachable pages (page 77: multiple references)',
   'etcd-database-fault': 'fatal error: fault [signal SIGBUS: bus error] in go.etcd.io/bbolt.(*Tx).page',
   'etcd-database-unreadable': 'C | mvcc/backend: cannot open database at /data/member/snap/db (invalid database)',
+  'etcd-wal-entry-limit': '{"level":"fatal","msg":"discovery failed","error":"wal: max entry size limit exceeded"}',
   'etcd-wal-damaged': '{"level":"fatal","msg":"discovery failed","error":"walpb: crc mismatch"}',
   'etcd-wal-missing': 'C | etcdserver: open wal error: wal: file not found',
   'etcd-snapshot-damaged': '{"level":"warn","msg":"snap file is corrupt","path":"/data/member/snap/2-9.snap"}',

@@ -193,6 +193,18 @@ describe('etcd without a majority', () => {
     expect(message?.isDataDamaged).toBe(true);
   });
 
+  it('starts a fixed release first if etcd refuses a record as too long', () => {
+    const line = (level: string, msg: string, error: string): string =>
+      JSON.stringify({ level, ts: '2026-03-04T10:15:20.795Z', caller: 'etcdmain/etcd.go:204', msg, error });
+    const advise = (...lines: readonly string[]): string => describeEvidence(read([logOf('n1.log', ...lines)]));
+    const refused = line('fatal', 'discovery failed', 'wal: max entry size limit exceeded, recBytes: 700');
+    expect(advise(refused)).toMatch(/Next step \(changes[^\n]*3\.5\.7[^\n]*not tested[^]*replace the member/);
+    const fixed = 'unexpected EOF: [wal] max entry size limit exceeded when reading "0-0.wal"';
+    expect(advise(line('fatal', 'failed to repair WAL', fixed))).toMatch(/^(?![^]*3\.5\.7)[^]*log is damaged/);
+    const lostPeer = line('warn', 'failed to send out heartbeat on time; took too long', '');
+    expect(advise(line('info', 'repaired WAL', fixed), lostPeer)).not.toMatch(/damaged|fatal/);
+  });
+
   it('gets each repair in a box of its own, and the command as code', () => {
     const html = htmlReport(
       read([logOf('n1.log', 'C | etcdserver: read wal error (walpb: crc mismatch) and cannot be repaired')]),

@@ -11,6 +11,7 @@ import {
   removeMember,
   replaceMember,
   replaceOrRebuild,
+  startFixedRelease,
 } from './advice/repairs.ts';
 import { QUOTA_WORDS } from './facts.ts';
 
@@ -90,10 +91,24 @@ export const etcdMessages: readonly KnownMessage[] = [
     weight: 'cause',
   },
   {
+    // Fixed releases write "[wal] max entry size limit exceeded", also in the line that reports their repair.
+    id: 'etcd-wal-entry-limit',
+    words: ['wal: max entry size limit'],
+    pattern: /wal: max entry size limit exceeded/,
+    meaning:
+      'etcd refuses a record of its write-ahead log as too long. Old releases do so for a last record that was cut short, and for a very large one. The log can also be damaged.',
+    steps: (setting) => [...startFixedRelease(setting), ...replaceOrRebuild(setting)],
+    avoid: KEEP_FILES,
+    isFatal: true,
+    isDataDamaged: true,
+    isOnlyLogDamaged: true,
+    weight: 'cause',
+  },
+  {
     id: 'etcd-wal-damaged',
-    words: ['crc mismatch', 'cannot be repaired', 'failed to repair WAL', 'max entry size limit', 'wal: slice bounds'],
+    words: ['crc mismatch', 'cannot be repaired', 'failed to repair WAL', 'wal: slice bounds'],
     pattern:
-      /wal(?:pb)?: crc mismatch|(?:read WAL,|wal error.*|WAL error.*) cannot be repaired|failed to repair WAL|max entry size limit exceeded|wal: slice bounds out of range/,
+      /wal(?:pb)?: crc mismatch|(?:read WAL,|wal error.*|WAL error.*) cannot be repaired|failed to repair WAL|wal: slice bounds out of range/,
     meaning: 'The write-ahead log is damaged, and etcd cannot read past the damage.',
     steps: replaceOrRebuild,
     avoid: KEEP_FILES,

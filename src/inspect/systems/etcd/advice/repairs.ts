@@ -93,6 +93,20 @@ export function replaceOrRebuild(setting: Setting): readonly Step[] {
   ];
 }
 
+/**
+ * For a record that an old release refuses: etcd-io/etcd issues 14025 and 15090, and pulls 14127 (3.5.5) and 15069 (3.5.7). The fixed
+ * release cuts the log before a record that ends beyond its file, hence the copy. Swarm reads its log with code of its own.
+ */
+export function startFixedRelease(setting: Setting): readonly Step[] {
+  if (setting.product === 'swarm') return [];
+  return [
+    change(
+      'If this is etcd, stop this member and copy its DATA_DIR to a new folder COPY. Then start it with the newest patch release of its minor version. etcd’s maintainers call this error a bug that 3.5.7 fixes (their issue 15090). We have not tested this step. If the member starts, skip the other steps.',
+      'cp -a DATA_DIR COPY',
+    ),
+  ];
+}
+
 /** k3s, RKE2 and Swarm manage the member list themselves. */
 const isManaged = (setting: Setting): boolean => isRancher(setting) || setting.product === 'swarm';
 
