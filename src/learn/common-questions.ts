@@ -44,6 +44,13 @@ export const commonQuestions: readonly CommonQuestion[] = [
     chapter: 'joining',
   },
   {
+    question: 'What is a majority?',
+    answer:
+      'More than half of all voters, whether they run or not: two of three, three of four or of five. An election and a commit each need one (§5.2, §5.3).',
+    keywords: ['quorum', 'how many votes are needed', 'definition of majority'],
+    chapter: 'the-problem',
+  },
+  {
     question: 'Why is a majority enough?',
     answer:
       'Any two majorities share a node. So a term has at most one leader (§5.2). And a candidate that lacks a committed entry needs the vote of a node that has it, which refuses (§5.4.1).',
@@ -62,6 +69,13 @@ export const commonQuestions: readonly CommonQuestion[] = [
     answer:
       'Terms number the elections, so that nodes can recognise an old leader or message. A node raises its term when it starts an election or sees a higher one (§5.1).',
     keywords: ['logical clock', 'epoch', 'currentTerm'],
+    chapter: 'elections',
+  },
+  {
+    question: 'How long does a term last?',
+    answer:
+      'A term has no fixed length. It lasts until a node starts the next election. So it goes on for as long as the heartbeats of its leader arrive (§5.1, §5.2).',
+    keywords: ['term length', 'term duration', 'when does a term end', 'term expires'],
     chapter: 'elections',
   },
   {

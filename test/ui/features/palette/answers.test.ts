@@ -46,6 +46,13 @@ describe('The search for answers', () => {
     ['peer discovery', 'How does a node find the other nodes?'],
     ['how does a client find the leader', 'How does a client find the leader?'],
     ['duplicate votes', 'Does a duplicated vote count twice?'],
+    ['how long does a term last', 'How long does a term last?'],
+    ['how long is a term', 'How long does a term last?'],
+    ['when does a term end', 'How long does a term last?'],
+    ['what is a majority', 'What is a majority?'],
+    ['what does majority mean', 'What is a majority?'],
+    ['why is a majority enough', 'Why is a majority enough?'],
+    ['what is a term for', 'What is a term for?'],
   ])('answers “%s” first with “%s”', (question, label) => {
     expect(findAnswers(question)[0]?.label).toBe(label);
   });
