@@ -1,3 +1,4 @@
+import { isClientActor } from '../../core/timeline/events/client-actor.ts';
 import { NodeHost } from '../../core/driver/simulated/node-host.ts';
 import {
   type Envelope,
@@ -239,7 +240,7 @@ export class NodeWorkerService implements NodeWorkerControl {
 }
 
 function isForPage(envelope: Envelope): boolean {
-  return envelope.to.startsWith('c') || isWaiting(envelope);
+  return isClientActor(envelope.to) || isWaiting(envelope);
 }
 
 function openFailure(id: NodeId, error: unknown): OpenResult {

@@ -1,3 +1,4 @@
+import { isClientActor } from '../../timeline/events/client-actor.ts';
 import { below, chance, createRandom, type Random } from '../../raft/random.ts';
 import type { DiskId } from '../../raft/types.ts';
 import type { Delay, Lateness, LinkQuality } from '../../timeline/run/action.ts';
@@ -121,7 +122,7 @@ export class Outbox {
   /** Latency, chance and order do not apply. The request of a client arrives at once, and all other messages wait. */
   #sendByHand(nowUs: number, { to }: Link, message: Envelope['message'], isCut: boolean): void {
     const from = this.#id;
-    const waits = !from.startsWith('c');
+    const waits = !isClientActor(from);
     this.#sequence += 1;
     const sequence = this.#sequence;
     const messageId = this.#prefix + sequence;

@@ -1,3 +1,4 @@
+import { isClientActor } from '../events/client-actor.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { describe, type EventDescription, type EventKind, kindOf } from '../describe/describe.ts';
 import { type ActorId, type EventBody, type TimelineEvent, timeOf } from '../events/event.ts';
@@ -173,7 +174,7 @@ export function describeRow({ event, before }: Row): EventDescription {
 
 export function isActorExported({ actors }: ExportFilter, actor: ActorId): boolean {
   if (actors === undefined || actors.includes(actor)) return true;
-  return actors.includes('clients') && /^c\d/.test(actor);
+  return actors.includes('clients') && isClientActor(actor);
 }
 
 /** As `isNoise`, but a heartbeat counts once a person decides on it. */

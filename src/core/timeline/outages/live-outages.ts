@@ -1,3 +1,4 @@
+import { isClientActor } from '../events/client-actor.ts';
 import { type TimelineEvent, timeOf } from '../events/event.ts';
 import type { Outage } from '../events/outage-types.ts';
 import type { RunConfig } from '../run/run.ts';
@@ -157,5 +158,5 @@ function withoutKeys(timed: TimelineEvent): TimelineEvent {
 }
 
 function isOfCluster({ actor }: TimelineEvent): boolean {
-  return !/^c\d/.test(actor);
+  return !isClientActor(actor);
 }

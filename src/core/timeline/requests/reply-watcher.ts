@@ -1,3 +1,4 @@
+import { isClientActor } from '../events/client-actor.ts';
 import { readTimeoutClause } from '../../kv/attempt-reasons.ts';
 import { type AttemptResult, classifyReply } from '../../kv/attempt-result.ts';
 import type { ClientReply } from '../../kv/client-message.ts';
@@ -32,7 +33,7 @@ export class ReplyWatcher {
       const isAwaited = this.#index.findOpen(event.to, event.message.requestId) !== undefined;
       if (isAwaited) this.#replies.set(event.messageId, event.message);
     } else if (event.type === 'message-received' && event.messageType === 'client-reply') {
-      if (!actor.startsWith('c') || isLoadClient(actor)) return timed;
+      if (!isClientActor(actor) || isLoadClient(actor)) return timed;
       // The copy that a person makes of a reply has no event.
       const reply = this.#replies.get(event.messageId) ?? findBefore().messages.get(event.messageId)?.message;
       if (reply?.type === 'client-reply') this.#seeReply(actor, event.from, reply);

@@ -1,3 +1,4 @@
+import { isClientActor } from '../events/client-actor.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { DirectedLink, Lateness, LinkQuality, MessageChange } from './action.ts';
 
@@ -15,7 +16,7 @@ export function isLinkCut({ cuts }: Pick<CutNetwork, 'cuts'>, from: string, to: 
 }
 
 function endOf(actor: string): string {
-  return actor.startsWith('c') ? CLIENTS : actor;
+  return isClientActor(actor) ? CLIENTS : actor;
 }
 
 /** Every directed link between these nodes. */

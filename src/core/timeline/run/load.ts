@@ -1,3 +1,4 @@
+import { isClientActor } from '../events/client-actor.ts';
 import type { ClientReadMode } from '../../kv/command.ts';
 
 /** A steady load: clients that keep sending requests. */
@@ -29,7 +30,7 @@ export const defaultLoad: Load = { clients: 10, intervalMs: 50, readShare: 0.8 }
 const BEFORE_FIRST = 100;
 
 export function isLoadClient(actor: string): boolean {
-  return actor.startsWith('c') && Number(actor.slice(1)) > BEFORE_FIRST;
+  return isClientActor(actor) && Number(actor.slice(1)) > BEFORE_FIRST;
 }
 
 export function loadClients(load: Load | undefined): readonly string[] {

@@ -1,3 +1,4 @@
+import { isClientActor } from '../../../core/timeline/events/client-actor.ts';
 import type { Action } from '../../../core/timeline/run/action.ts';
 import type { Breakpoint } from '../breakpoint.ts';
 import { type TimelineEvent, withoutRecord } from '../../../core/timeline/events/event.ts';
@@ -382,7 +383,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     // There can be many requests, and none has an outcome before time advances, so they are written together.
     if (action.type === 'request') this.#writeSoon();
     // The deliveries of a move are written at its end, or before a client learns an outcome.
-    else if (action.type !== 'deliver' || !session.isByHand || action.to.startsWith('c')) await session.writeDown();
+    else if (action.type !== 'deliver' || !session.isByHand || isClientActor(action.to)) await session.writeDown();
     this.emitClock();
     return failure ?? refusalIn(timeline.slice(length), action);
   }

@@ -1,3 +1,4 @@
+import { isClientActor } from '../../../core/timeline/events/client-actor.ts';
 import type { StartOptions } from '../../node-worker/protocol.ts';
 import type { ClientHost } from '../../../core/driver/simulated/client-host.ts';
 import type { Envelope } from '../../../core/driver/ports.ts';
@@ -244,7 +245,7 @@ export class WorkerEngine implements Engine {
   readonly #deliver = (envelope: Envelope): void => {
     if (this.#state.keepIfWaiting(envelope)) return;
     // A held answer can be older than a reload, after which its client has not started yet.
-    if (envelope.to.startsWith('c')) this.#state.ensureClient(envelope.to, this.#nowUs)?.receive(envelope);
+    if (isClientActor(envelope.to)) this.#state.ensureClient(envelope.to, this.#nowUs)?.receive(envelope);
     else this.#workers.send(envelope);
   };
 

@@ -1,10 +1,9 @@
+import { isClientActor } from '../../../core/timeline/events/client-actor.ts';
 import { nounOf } from '../../../core/timeline/describe/describe-message.ts';
 import type { ActorId, AnyMessage } from '../../../core/timeline/events/event.ts';
 
-const isClient = (actor: ActorId): boolean => actor.startsWith('c');
-
 export function nameReceiver(actor: ActorId): string {
-  return isClient(actor) ? 'the client' : actor;
+  return isClientActor(actor) ? 'the client' : actor;
 }
 
 /** Always in the singular: `n3’s vote`, `n1’s held append`. */
@@ -12,7 +11,7 @@ export function nameSent(
   { from, message }: { readonly from: ActorId; readonly message: AnyMessage },
   adjective?: string,
 ): string {
-  return [isClient(from) ? 'the' : `${from}’s`, adjective, nameKind(message)].filter(Boolean).join(' ');
+  return [isClientActor(from) ? 'the' : `${from}’s`, adjective, nameKind(message)].filter(Boolean).join(' ');
 }
 
 function nameKind(message: AnyMessage): string {

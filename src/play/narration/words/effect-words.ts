@@ -1,3 +1,4 @@
+import { isClientActor } from '../../../core/timeline/events/client-actor.ts';
 import { listed, pluralize } from '../../../core/base/text.ts';
 import { nameMessage, nameMessageType } from '../../../core/timeline/describe/describe-message.ts';
 import { entryRange } from '../../../core/timeline/describe/words.ts';
@@ -175,7 +176,7 @@ function nameSends(sends: readonly EffectOf<'send'>[], { s }: Voice): string {
 }
 
 function nameReceivers(receivers: readonly ActorId[]): string {
-  if (!receivers.every((id) => id.startsWith('c'))) {
+  if (!receivers.every((id) => isClientActor(id))) {
     return receivers.length > 4 ? `${receivers.length} others` : listed(receivers);
   }
   return receivers.length === 1 ? 'the client' : `${receivers.length} clients`;

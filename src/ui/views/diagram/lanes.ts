@@ -1,3 +1,4 @@
+import { isClientActor } from '../../../core/timeline/events/client-actor.ts';
 import type { ActorId } from '../../../core/timeline/events/event.ts';
 import { numberOf } from '../../../core/timeline/run/world.ts';
 import { type EventTables, LOAD_LANE } from './event-tables.ts';
@@ -65,7 +66,7 @@ export function layOutLanes(
   { hasOnlyNodes = false, hasEpisodes = false } = {},
 ): Lanes {
   const ids = [...tables.whole.outline.nodes.keys()].sort((one, other) => numberOf(one) - numberOf(other));
-  const present = tables.actors.filter((actor) => actor.startsWith('c') || actor === LOAD_LANE);
+  const present = tables.actors.filter((actor) => isClientActor(actor) || actor === LOAD_LANE);
   // Its lane is there before its first request, so that nothing jumps.
   const clientIds = [...new Set(['c1', ...present])].sort().slice(0, MAX_CLIENTS);
   const isTall = height >= TALL_PX && !hasOnlyNodes;

@@ -9,7 +9,7 @@ import { Button } from '../../widgets/button.tsx';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
 import { WhatIfOffer } from '../actions/branch-items.tsx';
 import { CarriedChanges } from '../carried-changes.tsx';
-import { AffectedRequests } from '../events/affected-requests.tsx';
+import { OutageCostButton } from '../events/outage-cost-button.tsx';
 import { describeOnScreen } from '../../../play/narration/names/event-words.ts';
 import { contextOf } from '../../../play/narration/narrated.ts';
 import { explainReason } from '../events/explain-event.tsx';
@@ -48,7 +48,7 @@ export function SelectedEvent({ trace, onSelect }: SelectedEventProps) {
         <EventDecisionLink index={trace.index} />
         <WhatIfOffer index={trace.index} />
         {change !== undefined && <WatchAgain change={change} />}
-        {change !== undefined && <AffectedRequests change={change} />}
+        {change !== undefined && <OutageCostButton change={change} />}
       </div>
       <Causes trace={trace} onSelect={onSelect} />
     </div>

@@ -4,7 +4,7 @@ import type { Interruption, LeaderChange } from '../../../core/timeline/view/vie
 import { changeWorld, initialWorld, isSameData } from '../../../core/timeline/run/world.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
-import { AffectedRequests } from './affected-requests.tsx';
+import { OutageCostButton } from './outage-cost-button.tsx';
 import { describeCause, describeInterruption, describeLostLease } from './leader-change.tsx';
 import { countOf, durationOf, secondsOf } from '../../../core/base/text.ts';
 import { markDoubts } from '../../../core/timeline/describe/words.ts';
@@ -70,7 +70,7 @@ function OutageRow({ outage }: { readonly outage: LeaderChange | Interruption })
         {`${secondsOf(lostUs)} s`}
       </Button>
       <span>{`${isChange ? `${outage.leader}, term ${outage.term}` : 'Same leader'}: no writes${duration}`}</span>
-      <AffectedRequests change={cost} />
+      <OutageCostButton change={cost} />
       <span className="change-cause">
         {isChange
           ? (describeLostLease(timeline, outage) ?? describeCause(timeline, outage))

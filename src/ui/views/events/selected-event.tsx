@@ -7,7 +7,7 @@ import { Button } from '../../widgets/button.tsx';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
 import { WhatIfButton } from '../actions/branch-items.tsx';
 import { MessageFields } from '../message-fields.tsx';
-import { AffectedRequests } from './affected-requests.tsx';
+import { OutageCostButton } from './outage-cost-button.tsx';
 import type { EventIndex } from './event-index.ts';
 import { describeOnScreen, findOperation } from '../../../play/narration/names/event-words.ts';
 import { contextOf } from '../../../play/narration/narrated.ts';
@@ -64,7 +64,7 @@ function Explanation({ position, isListed }: { readonly position: number; readon
       {change !== undefined && (
         <p>
           {`${describeLeaderChange(change)}. `}
-          <WatchAgain change={change} look="link" /> <AffectedRequests change={change} />
+          <WatchAgain change={change} look="link" /> <OutageCostButton change={change} />
         </p>
       )}
       {causing !== undefined && (

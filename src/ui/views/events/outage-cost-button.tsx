@@ -21,18 +21,18 @@ import { countOf, durationOf, pluralize, secondsOf, splitFew } from '../../../co
 import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
 import { wordFailure } from '../../../core/kv/clerk-request.ts';
 import { markDoubts } from '../../../core/timeline/describe/words.ts';
-import './affected-requests.css';
+import './outage-cost-button.css';
 
 const MAX_ROWS = 500;
 /** Real time between two updates of an open list. */
 const DRAW_EVERY_MS = 500;
 
-interface AffectedRequestsProps {
+interface OutageCostButtonProps {
   readonly change: OutageCost;
 }
 
 /** A button that lists the requests that an outage delayed or failed, if there are any. */
-export const AffectedRequests = memo(function AffectedRequests({ change }: AffectedRequestsProps) {
+export const OutageCostButton = memo(function OutageCostButton({ change }: OutageCostButtonProps) {
   const selectEstimate = useCallback(
     ({ liveTimeline }: Playground) => estimateAffected(liveTimeline, change),
     [change],
@@ -72,7 +72,7 @@ export const AffectedRequests = memo(function AffectedRequests({ change }: Affec
   );
 });
 
-function CostSummary({ change }: AffectedRequestsProps) {
+function CostSummary({ change }: OutageCostButtonProps) {
   const timeline = usePlayground(({ liveTimeline }) => liveTimeline);
   return (
     <>
@@ -112,7 +112,7 @@ function summarize(requests: readonly AffectedRequest[]): string {
 
 const revisionOf = ({ revision }: Playground): number => revision;
 
-function RequestRows({ change }: AffectedRequestsProps) {
+function RequestRows({ change }: OutageCostButtonProps) {
   const { playback } = useActions();
   useThrottledSelector(revisionOf, DRAW_EVERY_MS);
   const canReplay = usePlayground(({ clock }) => hasRun(clock));
