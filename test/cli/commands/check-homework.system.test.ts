@@ -34,7 +34,7 @@ it('prints the table of the guide', async () => {
   expect(out.replaceAll('input', 'links.csv').split(/ +/)).toEqual(table.split(/ +/));
   expect([code, note]).toEqual([
     1,
-    'Note: input:1 is read as a heading: Name, Link\nNote: input: The names are from the column “Name”.\n',
+    'Note: input:1 is read as a heading: Name, Link\nNote: input: The names are from the column “Name”. The links are from the column “Link”.\n',
   ]);
 });
 
@@ -59,10 +59,21 @@ it('shows the other cells of a row: whole in JSON, and shortened in the table', 
     { title: 'Name (lab partner)', text: 'Ann' },
     { title: 'Comment:', text: comment },
   ];
-  const notes = ['input: The names are from the column “Name (lab partner)”.'];
+  const notes = ['input: The names are from the column “Name (lab partner)”. The links are from the column “Link”.'];
   expect(await mark(['-'], list)).toMatchObject([0, { rows: [{ name: 'Ann', cells }], notes }]);
   const { out } = await runInProcess(['check', task, '-'], list);
   expect(out).toContain(` [Email: bob@uni.example] [Comment: ${comment.slice(0, 40)}…]\n`);
+});
+
+it('shows the cells of a name that is shortened', async () => {
+  const list = `Email,Who are you?,Link\n${'b'.repeat(60)}@uni.example,Bob Ray,${link}\n`;
+  expect((await runInProcess(['check', task, '-'], list)).out).toContain('[Who are you?: Bob Ray]');
+});
+
+it('shows the title of a column that stands in for an empty name, and each of many cells', async () => {
+  const questions = Array.from({ length: 14 }, (_, at) => `Q${at + 1}`).join();
+  const list = `Your name,${questions},Partner name,Link\n,${'yes,'.repeat(14)}Bob Ray,${link}\n`;
+  expect((await runInProcess(['check', task, '-'], list)).out).toContain('[Q14: yes] [Partner name: Bob Ray]');
 });
 
 it('has a row for each line without a link, and for each link of a line', async () => {

@@ -381,7 +381,7 @@ describe('Another column with “name” in its title', () => {
     [
       'the row has two links',
       `Your name,Partner's name,Your link,Partner's link\nBob,Ann,${B},${A}\nCem,Dan,${B},`,
-      ['Bob, Ann|B?', 'Bob, Ann|A?', 'Cem|B'],
+      ['Bob, Ann|B?', 'Bob, Ann|A?', 'Cem|B?'],
     ],
     [
       'two students share the name',
@@ -397,11 +397,41 @@ describe('Another column with “name” in its title', () => {
   });
 });
 
+it('A link in another column than the others names that column, and its row keeps its titles', async () => {
+  const heading = 'Name,Your link,Link that you reviewed';
+  const { links } = await readLinkList(`${heading}\nAnn,${A},\nBob,,${A}`);
+  expect(links.map(({ column }) => column)).toEqual(['Your link', 'Link that you reviewed']);
+  expect(links[1]?.cells).toMatchObject([{ title: 'Name', text: 'Bob' }]);
+  expect((await readLinkList(`${heading}\nBob,,${A}`)).columnNotes).toEqual([
+    'The names are from the column “Name”. The links are from the column “Link that you reviewed”.',
+  ]);
+});
+
+it.each(['Who,Own run,Reviewed run', 'Name,Link'])(
+  'Two links without titles are numbered under %s',
+  async (heading) => {
+    const { links, columnNotes } = await readLinkList(`${heading}\nAnn,${A},${B}`);
+    expect(links.at(-1)?.note).toBe('This is link 2 of 2 in its row.');
+    expect(columnNotes?.at(-1)).toContain('another student’s work');
+  },
+);
+
+it.each([
+  [`Name\tAnswer\nAnn\t<p><a href="${A}">run</a></p><p>late, sorry</p>`, '<p><a href="">run</a></p><p>late, sorry</p>'],
+  [`| Name | Link | Answer |\n| Ann | <${A}> | split 1 \\| 2 |`, 'split 1 \\| 2'],
+])('A cell keeps its text in HTML and in Markdown (%#)', async (list, text) => {
+  expect((await readLinkList(list)).links[0]?.cells).toMatchObject([{ text: 'Ann' }, { title: 'Answer', text }]);
+});
+
+it('A bar separates a link from its name in a line without the separator of the heading', async () => {
+  expect(await readNames(`Name,Link\nAnn | ${A}\nBob | ${B}`)).toEqual(['Ann|A', 'Bob|B']);
+});
+
 it('Each of two links in a row names its column, and one note says whose work they can be', async () => {
   const { links, columnNotes } = await readLinkList(
     `Name,Link to your run,Link that you reviewed\nAnn,${A},${B}\nBob,${B},${B}`,
   );
-  expect(links.map(({ column }) => column)).toEqual(['Link to your run', 'Link that you reviewed', undefined]);
+  expect(links.map(({ column }) => column)).toEqual(['Link to your run', 'Link that you reviewed', 'Link to your run']);
   expect(links[1]?.note).toBe('The link is from the column “Link that you reviewed”.');
   expect(columnNotes?.[1]).toBe('A row with two different links, such as line 2, can hold another student’s work.');
 });
@@ -478,12 +508,13 @@ it('In a random table, each cell that is no link appears with each result of its
           // Without a known heading, a bar can separate cells, and a line of one cell is its own name.
           const isInName =
             !hasHeading && cell.split(' | ').every((part) => name.includes(part.replace(/^https.*/, '')));
-          expect(found.includes(heading[place] ?? '') || found.includes('') || isInName, `${cell} in\n${text}`).toBe(
+          expect(found.includes(hasHeading ? (heading[place] ?? '') : '') || isInName, `${cell} in\n${text}`).toBe(
             true,
           );
         }
         if (cells.some(({ title }) => title !== '')) met.titled += 1;
         if (hasHeading && name === '') met.namelessRows += 1;
+        if (hasHeading && hashes.length > 1) expect(column, text).toBeDefined();
         if (column === undefined) continue;
         met.pairs += 1;
         expect(row[heading.indexOf(column)], text).toContain(hash);

@@ -15,8 +15,7 @@ import { looksLikeLink, type TitledCell } from './list-cells.ts';
 /** The most characters of a name in the table, and of any other text from a student. */
 const MAX_SHOWN_NAME = 60;
 const MAX_TEXT = 500;
-/** The most cells of a row in the table, and the most characters of a title and of a text there. JSON has all. */
-const MAX_SHOWN_CELLS = 12;
+/** The most characters of a cell and of its title in the table. JSON has all. */
 const MAX_SHOWN_CELL = 40;
 
 const NO_LINK = 'There is no link with #run= here.';
@@ -152,25 +151,25 @@ function noteSkipped(source: string, skipped: readonly SkippedLine[], terminal: 
 
 /** The result comes before the name, so that no name can pass for a result. */
 function formatRows(rows: readonly Row[]): string {
-  const lines = rows.map(({ source, result, moves, name, description, differs, notes, cells = [] }) => {
+  const lines = rows.map(({ source, result, moves, name, description, differs, notes, column, cells = [] }) => {
     const difference = differs.length === 0 ? [] : [`The link’s task differs in ${listed(differs)}.`];
+    const shownName = oneLine(name, MAX_SHOWN_NAME);
+    const others = shownName === name ? cells.filter(({ isInName, isGuess }) => !isInName || isGuess === true) : cells;
+    // Whose link it is matters more than how it went.
+    const details = column === undefined ? [description, ...notes] : [...notes, description];
     return [
       source,
       result,
       String(moves ?? '-'),
-      oneLine(name, MAX_SHOWN_NAME) || '-',
-      [...difference, description, ...notes, ...formatCells(cells)].join(' '),
+      shownName || '-',
+      [...difference, ...details, ...others.map(formatCell)].join(' '),
     ];
   });
   return formatTable([['SOURCE', 'RESULT', 'MOVES', 'NAME', 'DETAILS'], ...lines]);
 }
 
-/** The cells that the name does not show. They come last, so that no answer can pass for a result or a note. */
-function formatCells(cells: readonly TitledCell[]): readonly string[] {
-  const others = cells.filter(({ isInName }) => !isInName);
-  const shown = others.slice(0, MAX_SHOWN_CELLS).map(({ title, text }) => {
-    const label = title === '' ? '' : `${oneLine(title.replace(/:$/, ''), MAX_SHOWN_CELL)}: `;
-    return `[${label}${oneLine(text, MAX_SHOWN_CELL)}]`;
-  });
-  return others.length > shown.length ? [...shown, `and ${others.length - shown.length} more cells`] : shown;
+/** Cells come last in their line, so that no answer can pass for a result or a note. */
+function formatCell({ title, text }: TitledCell): string {
+  const label = title === '' ? '' : `${oneLine(title.replace(/:$/, ''), MAX_SHOWN_CELL)}: `;
+  return `[${label}${oneLine(text, MAX_SHOWN_CELL)}]`;
 }

@@ -1,8 +1,9 @@
 import { decodeHTMLStrict } from 'entities/decode';
 import { countOf } from '../../../core/base/text.ts';
 import { type ListRow, looksLikeLink, readName, removeRunLinks, splitCells, type TitledCell } from './list-cells.ts';
+import { findSeparator } from './list-columns.ts';
 import { type Layout, readLayout } from './list-layout.ts';
-import { describeColumns, quoteTitle } from './list-names.ts';
+import { findOrigins } from './list-origins.ts';
 import { findHashes, isLikePiece, joinWrappedLinks, REMOVED_LINE } from './wrapped-links.ts';
 
 /** A link that was handed in, or a line that lacks one. */
@@ -16,7 +17,7 @@ export interface ListedLink {
   readonly note?: string | undefined;
   /** The cells of its row, without the links. Undefined for a plain line. */
   readonly cells?: readonly TitledCell[] | undefined;
-  /** The title of the link's column, if its row has two different links. */
+  /** The title of the link's column, if the table has links in several columns or its row has two. */
   readonly column?: string | undefined;
 }
 
@@ -75,6 +76,7 @@ export async function readLinkList(written: string): Promise<LinkList> {
   if (read === undefined) return TOO_LONG;
   const { layout, brokenUntil } = read;
   const students = layout.rows.filter(({ kind }) => kind !== 'piece');
+  const origins = findOrigins(students);
   let repeatedLength = 0;
   const links = students.flatMap((row): ListedLink[] => {
     const { line, name, hashes, note } = row;
@@ -83,12 +85,11 @@ export async function readLinkList(written: string): Promise<LinkList> {
       repeatedLength += Math.max(1, hashes.length) * (title.length + text.length + CELL_OVERHEAD);
     }
     if (hashes.length === 0) return [{ line, name, hash: undefined, note, cells }];
-    const columns = hashes.length > 1 ? findLinkColumns(row) : undefined;
-    return hashes.map((hash) => {
+    const ownOrigins = origins.listOf(row);
+    return hashes.map((hash, at) => {
       const last = brokenUntil.get(hash);
       const broken = last && `The pieces of this link up to line ${last} do not give a whole link.`;
-      const column = columns?.get(hash);
-      const origin = column && `The link is from the column ${quoteTitle(column)}.`;
+      const { column, note: origin } = ownOrigins[at] ?? {};
       return { line, name, hash, note: [origin, broken, note].filter(Boolean).join(' ') || undefined, cells, column };
     });
   });
@@ -106,7 +107,7 @@ export async function readLinkList(written: string): Promise<LinkList> {
       hash: undefined,
     }),
   );
-  return { links, skipped, note: layout.note, columnNotes: describeColumns(students) };
+  return { links, skipped, note: layout.note, columnNotes: origins.notes };
 }
 
 interface ReadList {
@@ -114,15 +115,26 @@ interface ReadList {
   readonly brokenUntil: ReadonlyMap<string, number>;
 }
 
-/** A `|` separates cells, unless the heading of a table has another separator. Then it is text, as in the answer `split 1 2 | 3`. */
+/**
+ * A `|` separates cells, unless the heading of a table has another separator. Then it is text, as in the answer `split 1 2 | 3`. It
+ * still separates a link from its name in a line without that separator.
+ */
 async function readPlainOrMarkdown(text: string): Promise<ReadList | undefined> {
-  const withTabs = text.replaceAll(MARKDOWN_ROW, (row) => (/^[-|: ]+$/.test(row) ? '' : row.replaceAll('|', '\t')));
+  const replaceBars = (isChosen: (row: string) => boolean): string =>
+    text.replaceAll(MARKDOWN_ROW, (row) => {
+      if (!isChosen(row)) return row;
+      return /^[-|: ]+$/.test(row) ? '' : row.replaceAll(/(?<!\\)\|/g, '\t');
+    });
+  const withTabs = replaceBars(() => true);
   if (withTabs === text) return readText(text);
   const asWritten = await readText(text);
-  const { written = '', cells = [] } = asWritten?.layout.headings.at(-1) ?? {};
-  const isTable = cells.length > 1 && asWritten?.layout.rows.some(({ columns }) => columns !== undefined) === true;
-  const isMarkdown = written.search(MARKDOWN_ROW) === 0 && !/[\t"]/.test(written);
-  return isTable && !isMarkdown ? asWritten : readText(withTabs);
+  const { headings = [], rows = [] } = asWritten?.layout ?? {};
+  const heading = headings.at(-1);
+  if (heading === undefined || rows.every(({ columns }) => columns === undefined)) return readText(withTabs);
+  if (heading.written.search(MARKDOWN_ROW) === 0 && !/[\t"]/.test(heading.written)) return readText(withTabs);
+  const separator = findSeparator(heading);
+  const mixed = replaceBars((row) => !row.includes(separator) && looksLikeLink(row));
+  return mixed === text ? asWritten : readText(mixed);
 }
 
 /** Undefined if there are too many rows. */
@@ -144,19 +156,6 @@ function listCells({ columns, cells, name, hashes }: ListRow): readonly TitledCe
   const hidesText = cells.length > 1 || (name === '' && hashes.length === 0);
   const all = columns ?? (hidesText ? cells.map((text) => ({ title: '', text, isInName: true })) : undefined);
   return all?.map((cell) => ({ ...cell, text: removeRunLinks(cell.text) })).filter(({ text }) => text !== '');
-}
-
-/** The title of the first column that has each link. */
-function findLinkColumns({ columns = [] }: ListRow): ReadonlyMap<string, string> {
-  const titled = columns.filter(({ title }) => title !== '').reverse();
-  return new Map(
-    titled.flatMap(({ title, text }) =>
-      text
-        .split(/\s+/)
-        .flatMap(findHashes)
-        .map((hash) => [hash, title] as const),
-    ),
-  );
 }
 
 function refuse(error: string): LinkList {

@@ -22,11 +22,13 @@ export interface ListRow {
 
 /** A cell of a table. */
 export interface TitledCell {
-  /** As the heading has it. Empty if the row does not fit the heading. */
+  /** As the heading has it. Empty if the cells of its row are not below their titles. */
   readonly title: string;
   readonly text: string;
   /** True if the name of its row has this text. */
   readonly isInName: boolean;
+  /** True if it is in the name only for lack of a better column. It can then be about another person. */
+  readonly isGuess?: boolean;
 }
 
 interface Cell {
@@ -74,9 +76,10 @@ export function readName(cells: readonly string[]): string {
     .join(', ');
 }
 
-/** The text of a cell without the links of runs and stories. */
+/** The text of a cell without the links of runs and stories. A link also ends at a tag of HTML. */
 export function removeRunLinks(cell: string): string {
-  return cell.replaceAll(/\S+/g, (word) => (findHashes(word).length > 0 ? removeLink(word) : word)).trim();
+  const rest = cell.replaceAll(/[^\s<>"]+/g, (word) => (findHashes(word).length > 0 ? removeLink(word) : word));
+  return rest !== cell && /^[\s<>"]*$/.test(rest) ? '' : rest.trim();
 }
 
 function removeLink(word: string): string {

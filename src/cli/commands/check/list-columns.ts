@@ -62,14 +62,15 @@ export function readColumns(heading: ListRow, rows: readonly ListRow[]): NamedRo
     for (const at of places) linkTitles.add(titles[at] ?? '');
     for (const at of places) if (at < titles.length && (!isShifted || titles[at] === '')) linkColumns.add(at);
     const fits = !isShifted && !cells.slice(titles.length).some(Boolean);
-    if (!hasNames || !fits) return { row, cells, fits, source: 'all' };
+    const hasTitles = fits || cells.length === titles.length;
+    if (!hasNames || !fits) return { row, cells, hasTitles, source: 'all' };
     const hasText = (columns: readonly number[]): boolean => readName(columns.map((at) => cells[at] ?? '')) !== '';
-    if (hasText(nameColumns)) return { row, cells, fits, source: nameColumns };
+    if (hasText(nameColumns)) return { row, cells, hasTitles, source: nameColumns };
     const isNameless = hasLink(row) && cells.length >= titles.length;
     return {
       row,
       cells,
-      fits,
+      hasTitles,
       source: hasText(identityColumns) || isNameless ? identityColumns : 'all',
       lacksName: true,
     };
@@ -130,7 +131,7 @@ function hasGroups(titles: readonly string[], linkTitles: ReadonlySet<string>): 
 }
 
 /** A cell can have the other separators as text, as in `Lee, Ann;LINK`. */
-function findSeparator({ written }: ListRow): string {
+export function findSeparator({ written }: ListRow): string {
   const ends = new Set(Array.from(splitCells(written), (cell) => cell.written.at(-1)));
   return ['\t', ';'].find((separator) => ends.has(separator)) ?? ',';
 }

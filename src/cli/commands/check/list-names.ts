@@ -1,4 +1,3 @@
-import { listed, oneLine } from '../../../core/base/text.ts';
 import { type ListRow, readName } from './list-cells.ts';
 
 /** A row below the heading of a table. */
@@ -6,17 +5,13 @@ export interface TableRow {
   readonly row: ListRow;
   /** By column, with the empty ones. */
   readonly cells: readonly string[];
-  /** False if its cells are not below their titles. */
-  readonly fits: boolean;
+  /** False if it has another number of cells than the heading, and these are not below their titles. */
+  readonly hasTitles: boolean;
   /** The columns that give its name. */
   readonly source: readonly number[] | 'all' | 'none';
   /** True if the columns of names are empty in this row. */
   readonly lacksName?: boolean;
 }
-
-/** The most titles in a note, and the most characters of each. */
-const MAX_NOTED_TITLES = 12;
-const MAX_TITLE_LENGTH = 80;
 
 /**
  * Gives each row its name and its cells. A column such as “Forename” or “Partner’s name” can name the student or another person. It
@@ -41,31 +36,16 @@ export function nameRows(table: readonly TableRow[], titles: readonly string[]):
     return one.lacksName === true || row.hashes.length > 1 || isShared ? widen(source) : source;
   };
   return table.map((one) => {
-    const { row, cells, fits, source } = one;
+    const { row, cells, hasTitles, source } = one;
     const chosen = chooseColumns(one);
     const isChosen = new Set(chosen);
-    const columns = cells.flatMap((text, at) =>
-      text === ''
-        ? []
-        : { title: fits ? (titles[at] ?? '') : '', text, isInName: isChosen.has(at) && readName([text]) !== '' },
-    );
+    const ownColumns = typeof source === 'string' || one.lacksName === true ? [] : source;
+    const columns = cells.flatMap((text, at) => {
+      if (text === '') return [];
+      const isInName = isChosen.has(at) && readName([text]) !== '';
+      const title = hasTitles ? (titles[at] ?? '') : '';
+      return { title, text, isInName, isGuess: isInName && title !== '' && !ownColumns.includes(at) };
+    });
     return { ...row, name: source === 'all' ? row.name : read(one, chosen), columns };
   });
-}
-
-/** Says which columns gave the names of a table, and if a row has two links. */
-export function describeColumns(rows: readonly ListRow[]): readonly string[] {
-  const cells = rows.flatMap(({ columns = [] }) => columns);
-  const titles = [...new Set(cells.flatMap(({ title, isInName }) => (isInName && title !== '' ? title : [])))];
-  const quoted = titles.slice(0, MAX_NOTED_TITLES).map(quoteTitle);
-  if (titles.length > quoted.length) quoted.push(`${titles.length - quoted.length} more`);
-  const pair = rows.find(({ columns, hashes }) => columns !== undefined && hashes.length > 1);
-  return [
-    titles.length > 0 && `The names are from the ${titles.length === 1 ? 'column' : 'columns'} ${listed(quoted)}.`,
-    pair !== undefined && `A row with two different links, such as line ${pair.line}, can hold another student’s work.`,
-  ].filter((note) => note !== false);
-}
-
-export function quoteTitle(title: string): string {
-  return `“${oneLine(title, MAX_TITLE_LENGTH)}”`;
 }
