@@ -199,8 +199,13 @@ describe('etcd without a majority', () => {
     const advise = (...lines: readonly string[]): string => describeEvidence(read([logOf('n1.log', ...lines)]));
     const refused = line('fatal', 'discovery failed', 'wal: max entry size limit exceeded, recBytes: 700');
     expect(advise(refused)).toMatch(/Next step \(changes[^\n]*3\.5\.7[^\n]*not tested[^]*replace the member/);
+    expect(describeEvidence(read([...etcdDisks, logOf('n1.log', refused)]))).not.toMatch(
+      /Do not start n1|log is damaged/,
+    );
     const fixed = 'unexpected EOF: [wal] max entry size limit exceeded when reading "0-0.wal"';
-    expect(advise(line('fatal', 'failed to repair WAL', fixed))).toMatch(/^(?![^]*3\.5\.7)[^]*log is damaged/);
+    for (const msg of ['failed to repair WAL', 'discovery failed']) {
+      expect(advise(line('fatal', msg, fixed))).toMatch(/^(?![^]*3\.5\.7)[^]*log is damaged/);
+    }
     const lostPeer = line('warn', 'failed to send out heartbeat on time; took too long', '');
     expect(advise(line('info', 'repaired WAL', fixed), lostPeer)).not.toMatch(/damaged|fatal/);
   });

@@ -100,15 +100,14 @@ export const etcdMessages: readonly KnownMessage[] = [
     steps: (setting) => [...startFixedRelease(setting), ...replaceOrRebuild(setting)],
     avoid: KEEP_FILES,
     isFatal: true,
-    isDataDamaged: true,
-    isOnlyLogDamaged: true,
+    about: 'data',
     weight: 'cause',
   },
   {
     id: 'etcd-wal-damaged',
-    words: ['crc mismatch', 'cannot be repaired', 'failed to repair WAL', 'wal: slice bounds'],
+    words: ['crc mismatch', 'cannot be repaired', 'failed to repair WAL', '[wal] max entry', 'wal: slice bounds'],
     pattern:
-      /wal(?:pb)?: crc mismatch|(?:read WAL,|wal error.*|WAL error.*) cannot be repaired|failed to repair WAL|wal: slice bounds out of range/,
+      /wal(?:pb)?: crc mismatch|(?:read WAL,|wal error.*|WAL error.*) cannot be repaired|failed to repair WAL|discovery failed.*\[wal\] max entry size|wal: slice bounds out of range/,
     meaning: 'The write-ahead log is damaged, and etcd cannot read past the damage.',
     steps: replaceOrRebuild,
     avoid: KEEP_FILES,
