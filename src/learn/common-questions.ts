@@ -47,7 +47,7 @@ export const commonQuestions: readonly CommonQuestion[] = [
     question: 'What is a majority?',
     answer:
       'More than half of all voters, whether they run or not: two of three, three of four or of five. An election and a commit each need one (§5.2, §5.3).',
-    keywords: ['quorum', 'how many votes are needed', 'definition of majority'],
+    keywords: ['quorum', 'how many votes are needed', 'how many nodes make a majority', 'definition of majority'],
     chapter: 'the-problem',
   },
   {
@@ -75,7 +75,7 @@ export const commonQuestions: readonly CommonQuestion[] = [
     question: 'How long does a term last?',
     answer:
       'A term has no fixed length. It lasts until a node starts the next election. So it goes on for as long as the heartbeats of its leader arrive (§5.1, §5.2).',
-    keywords: ['term length', 'term duration', 'when does a term end', 'term expires'],
+    keywords: ['term length', 'term duration', 'when does a term end', 'term expires', 'how many seconds is a term'],
     chapter: 'elections',
   },
   {

@@ -49,6 +49,8 @@ describe('The search for answers', () => {
     ['how long does a term last', 'How long does a term last?'],
     ['how long is a term', 'How long does a term last?'],
     ['when does a term end', 'How long does a term last?'],
+    ['how many seconds is a term', 'How long does a term last?'],
+    ['how many nodes make a majority?', 'What is a majority?'],
     ['what is a majority', 'What is a majority?'],
     ['what does majority mean', 'What is a majority?'],
     ['why is a majority enough', 'Why is a majority enough?'],
