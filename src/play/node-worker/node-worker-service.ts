@@ -1,4 +1,4 @@
-import { isClientActor } from '../../core/timeline/events/client-actor.ts';
+import { isClientActor } from '../../core/timeline/run/client-actor.ts';
 import { NodeHost } from '../../core/driver/simulated/node-host.ts';
 import {
   type Envelope,

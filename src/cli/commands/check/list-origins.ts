@@ -38,9 +38,9 @@ export function findOrigins(rows: readonly ListRow[]): Origins {
   ];
   const listOf = (row: ListRow): readonly LinkOrigin[] =>
     (titlesByRow.get(row) ?? []).map((column, at, all) => {
-      if (column === '')
-        return hasSeveralLinks(row) ? { note: `This is link ${at + 1} of ${all.length} in its row.` } : {};
-      if (linkTitles.size === 1 && !hasSeveralLinks(row)) return {};
+      const isOneOfSeveral = hasSeveralLinks(row);
+      if (column === '') return isOneOfSeveral ? { note: `This is link ${at + 1} of ${all.length} in its row.` } : {};
+      if (linkTitles.size === 1 && !isOneOfSeveral) return {};
       return { column, note: `The link is from the column ${quoteTitle(column)}.` };
     });
   return { notes: notes.filter((note) => note !== ''), listOf };

@@ -1,4 +1,4 @@
-import { isClientActor } from '../../timeline/events/client-actor.ts';
+import { isClientActor } from '../../timeline/run/client-actor.ts';
 import { below, chance, createRandom, type Random } from '../../raft/random.ts';
 import type { DiskId } from '../../raft/types.ts';
 import type { Delay, Lateness, LinkQuality } from '../../timeline/run/action.ts';

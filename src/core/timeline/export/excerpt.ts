@@ -1,4 +1,4 @@
-import { isClientActor } from '../events/client-actor.ts';
+import { isClientActor } from '../run/client-actor.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { describe, type EventDescription, type EventKind, kindOf } from '../describe/describe.ts';
 import { type ActorId, type EventBody, type TimelineEvent, timeOf } from '../events/event.ts';

@@ -1,4 +1,4 @@
-import { isClientActor } from '../events/client-actor.ts';
+import { isClientActor } from '../run/client-actor.ts';
 import { type TimelineEvent, timeOf } from '../events/event.ts';
 import type { Outage } from '../events/outage-types.ts';
 import type { RunConfig } from '../run/run.ts';

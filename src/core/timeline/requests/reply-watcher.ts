@@ -1,4 +1,4 @@
-import { isClientActor } from '../events/client-actor.ts';
+import { isClientActor } from '../run/client-actor.ts';
 import { readTimeoutClause } from '../../kv/attempt-reasons.ts';
 import { type AttemptResult, classifyReply } from '../../kv/attempt-result.ts';
 import type { ClientReply } from '../../kv/client-message.ts';

@@ -1,4 +1,4 @@
-import { isClientActor } from '../events/client-actor.ts';
+import { isClientActor } from './client-actor.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { DirectedLink, Lateness, LinkQuality, MessageChange } from './action.ts';
 

@@ -1,4 +1,4 @@
-import { isClientActor } from '../events/client-actor.ts';
+import { isClientActor } from './client-actor.ts';
 import type { ClientReadMode } from '../../kv/command.ts';
 
 /** A steady load: clients that keep sending requests. */

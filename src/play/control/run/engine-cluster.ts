@@ -1,4 +1,4 @@
-import { isClientActor } from '../../../core/timeline/events/client-actor.ts';
+import { isClientActor } from '../../../core/timeline/run/client-actor.ts';
 import type { Action } from '../../../core/timeline/run/action.ts';
 import type { Breakpoint } from '../breakpoint.ts';
 import { type TimelineEvent, withoutRecord } from '../../../core/timeline/events/event.ts';

@@ -1,4 +1,4 @@
-import { isClientActor } from '../../../core/timeline/events/client-actor.ts';
+import { isClientActor } from '../../../core/timeline/run/client-actor.ts';
 import type { StartOptions } from '../../node-worker/protocol.ts';
 import type { ClientHost } from '../../../core/driver/simulated/client-host.ts';
 import type { Envelope } from '../../../core/driver/ports.ts';

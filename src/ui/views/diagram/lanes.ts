@@ -1,4 +1,4 @@
-import { isClientActor } from '../../../core/timeline/events/client-actor.ts';
+import { isClientActor } from '../../../core/timeline/run/client-actor.ts';
 import type { ActorId } from '../../../core/timeline/events/event.ts';
 import { numberOf } from '../../../core/timeline/run/world.ts';
 import { type EventTables, LOAD_LANE } from './event-tables.ts';
