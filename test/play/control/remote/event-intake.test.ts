@@ -14,7 +14,11 @@ it('the node of this page is in sight, although the stream of an earlier node of
   const options = { nowUs: () => nowUs, onEvents: (_, more) => void events.push(...more) } as RemoteNodesOptions;
   const known = new KnownWorld(options);
   known.start(defaultRunConfig);
-  const unused = { noteEvent: () => undefined, updateConfiguration: () => undefined } as never;
+  const unused = {
+    noteEvent: () => undefined,
+    updateConfiguration: () => undefined,
+    noteLate: () => undefined,
+  } as never;
   const intake = new EventIntake(options, known, unused, unused, unused);
   const isHidden = (): boolean => isOutOfSight(fold(initialView(defaultRunConfig), events), 'n1');
 
