@@ -3,7 +3,7 @@ import type { Locator, Page } from 'playwright-core';
 import { afterEach, describe, expect, inject, it } from 'vitest';
 import { decodeLink } from '../../../src/play/control/run/run-link.ts';
 import { type OpenedPage, openPage, type OpenPageOptions } from '../support/browser.ts';
-import { getRun, openPlayground, openShare, stopClock } from '../support/playground.ts';
+import { getRun, openPausedPlayground, openShare } from '../support/playground.ts';
 import { secondsOf } from '../../../src/core/base/text.ts';
 
 /**
@@ -82,9 +82,8 @@ describe('A frame', () => {
     }
   });
 
-  it('from the dialog has the chosen parts and the run', async () => {
-    const { page } = await open({}, openPlayground);
-    await stopClock(page);
+  it('from the dialog has the chosen parts and the run, also if its clock has not run', async () => {
+    const { page } = await open({}, openPausedPlayground);
     await page.evaluate(() => whitewater.kill('n3'));
     // The dialog shares what the page has drawn.
     await page.locator('.stage [data-node=n3][data-status=down]').waitFor();
@@ -94,6 +93,7 @@ describe('A frame', () => {
     const field = dialog.getByRole('textbox', { name: 'HTML of the frame' });
     await expect.poll(() => field.inputValue()).toContain('?embed=ring,logs,node#run=');
     const [, path = ''] = /src="([^"]+)"/.exec(await field.inputValue()) ?? [];
+    expect(await decodeLink(path.slice(path.indexOf('#')))).toMatchObject({ run: { untilUs: 0 } });
     const { page: frame } = await open({ path });
     await frame.locator('.stage [data-node=n3][data-status=down]').waitFor();
     await frame.getByRole('grid', { name: /^Logs/ }).waitFor();

@@ -35,7 +35,9 @@ export async function showLinked(
   // A violation of an invariant pauses a run, once.
   for (let attempt = 0; attempt < 2 && isShown(); attempt += 1) {
     try {
-      if ((await control.status()).clock.nowUs < run.untilUs) await control.advanceTo(run.untilUs / 1_000);
+      const { nowUs } = (await control.status()).clock;
+      // A run that ends at its start can have actions too.
+      if (nowUs < run.untilUs || (attempt === 0 && nowUs === run.untilUs)) await control.advanceTo(run.untilUs / 1_000);
     } catch (error) {
       // Another link may have replaced the run meanwhile.
       if (isShown()) throw error;
