@@ -2,6 +2,7 @@ import { type Browser, type BrowserContext, chromium, type Page } from 'playwrig
 import { inject } from 'vitest';
 import { findChromium, NO_BROWSER } from '../../../scripts/programs/chromium.mjs';
 import { WAIT_MS } from '../../support/eventually.ts';
+import { startTranslator } from './translator.ts';
 
 export const browserArgs = [
   '--no-sandbox',
@@ -24,6 +25,8 @@ export interface OpenPageOptions {
   readonly hasTouch?: boolean;
   readonly colorScheme?: 'light' | 'dark';
   readonly reducedMotion?: 'reduce' | 'no-preference';
+  /** Turns on the stand-in for the browser's translator. The variable `TRANSLATE` does so for every page. */
+  readonly isTranslated?: boolean;
   /** The time between two animation frames. A page with a running clock needs far less processor time if it draws less often. */
   readonly frameMs?: number;
   /** Relative to the site, without a slash at its start: '#run=...' or 'index.html?x=1'. */
@@ -112,6 +115,7 @@ export async function openPage(options: OpenPageOptions = {}): Promise<OpenedPag
     pageErrors.push(error.stack ?? error.message);
   });
   if (options.frameMs !== undefined) await page.addInitScript(slowFrames, options.frameMs);
+  if (options.isTranslated ?? process.env['TRANSLATE'] !== undefined) await page.addInitScript(startTranslator);
   if (options.initScript !== undefined) await page.addInitScript(options.initScript);
   await page.goto(new URL(options.path ?? '', inject('siteUrl')).href);
   return { page, context, consoleErrors, pageErrors };
