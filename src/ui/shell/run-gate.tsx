@@ -2,6 +2,7 @@ import { Activity, type ReactNode, useEffect, useRef } from 'react';
 import { useActions, usePlayground, usePlaygroundStore } from '../state/hooks.ts';
 import type { Playground } from '../state/store.ts';
 import { Button } from '../widgets/button.tsx';
+import { Translatable } from '../widgets/translatable.tsx';
 import './run-gate.css';
 
 export function useHasRun(): boolean {
@@ -62,8 +63,8 @@ function MissingRunMessage() {
     <div className="missing-run">
       {/* Each visit passes through the start, so that is not worth an announcement. */}
       <div role="status" aria-live={message === messages.starting ? 'off' : 'polite'}>
-        <h2>{message.title}</h2>
-        <p>{message.text}</p>
+        <Translatable as="h2">{message.title}</Translatable>
+        <Translatable as="p">{message.text}</Translatable>
       </div>
       <div className="missing-run-progress">
         {progress !== undefined && <progress aria-label="Progress" value={progress.share} />}

@@ -3,6 +3,7 @@ import { useEffect } from 'react';
 import { Button, IconButton } from '../widgets/button.tsx';
 import { useActions, usePlayground } from '../state/hooks.ts';
 import type { Notice } from '../state/notice.ts';
+import { Translatable } from '../widgets/translatable.tsx';
 import './notices.css';
 
 /** The longest time that an info notice stays, in real milliseconds. */
@@ -32,7 +33,7 @@ function NoticeLine({ notice: { id, level, message, offer, cause } }: { readonly
     <div className="notice" data-level={level} data-cause={cause.type}>
       <Icon size={18} aria-hidden="true" />
       <p>
-        {message}
+        <Translatable>{message}</Translatable>
         {offer !== undefined && (
           <>
             {' '}

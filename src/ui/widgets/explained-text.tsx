@@ -1,7 +1,11 @@
 import { type ReactNode, type SyntheticEvent, useId, useLayoutEffect, useRef, useState } from 'react';
 import { createPortal } from 'react-dom';
+import { Translatable } from './translatable.tsx';
 
-/** A text whose sections link to the paper, and whose terms are explained on hover and focus. `**word**` is bold. */
+/**
+ * A text whose sections link to the paper, and whose terms are explained on hover and focus. `**word**` is bold. It can be inside a
+ * `Translatable`, because a term's tip is drawn elsewhere.
+ */
 export function ExplainedText({ text }: { readonly text: string }) {
   const parts = explainText(text);
   return parts.map((part, position) => {
@@ -32,7 +36,7 @@ const CLOSING = /^(?:['’]s?)?[.,;:!?)”]*/;
 function Term({ text, term: { name, meaning } }: { readonly text: string; readonly term: GlossaryTerm }) {
   const content = (
     <>
-      <strong>{name}</strong> <span>{meaning}</span>
+      <Translatable as="strong">{name}</Translatable> <Translatable>{meaning}</Translatable>
     </>
   );
   const [tip, setTip] = useState<TipContent>();
@@ -55,12 +59,7 @@ function Term({ text, term: { name, meaning } }: { readonly text: string; readon
       >
         {text}
       </button>
-      {tip !== undefined && (
-        <span id={explanation} hidden>
-          {content}
-        </span>
-      )}
-      <Tip tip={tip} />
+      <Tip id={explanation} tip={tip} />
     </>
   );
 }
@@ -259,7 +258,7 @@ export interface TipContent {
 const GAP_PX = 6;
 
 /** A tooltip above or below its anchor, within the window. */
-export function Tip({ tip }: { readonly tip: TipContent | undefined }) {
+export function Tip({ id, tip }: { readonly id?: string; readonly tip: TipContent | undefined }) {
   const box = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
     const element = box.current;
@@ -275,7 +274,7 @@ export function Tip({ tip }: { readonly tip: TipContent | undefined }) {
   }, [tip]);
   if (tip === undefined) return null;
   return createPortal(
-    <div ref={box} className="panel-tip" role="tooltip">
+    <div ref={box} id={id} className="panel-tip" role="tooltip">
       {tip.content}
     </div>,
     document.body,

@@ -1,5 +1,6 @@
 import type { LucideIcon } from 'lucide-react';
 import type { ComponentProps, ReactNode } from 'react';
+import { Translatable } from './translatable.tsx';
 import './guide-card.css';
 
 interface GuideCardProps extends Omit<ComponentProps<'section'>, 'title'> {
@@ -15,7 +16,7 @@ export function GuideCard({ icon: Icon, title, tools, className = '', children, 
     <section className={`guide-card ${className}`} {...props}>
       <div className="guide-head">
         <Icon size={16} aria-hidden="true" />
-        <h2>{title}</h2>
+        <Translatable as="h2">{title}</Translatable>
         {tools}
       </div>
       {children}

@@ -3,6 +3,7 @@ import { Dialog } from 'radix-ui';
 import { type ReactNode, useRef } from 'react';
 import { IconButton } from './button.tsx';
 import { useCloseOnBack } from './use-close-on-back.ts';
+import { Translatable } from './translatable.tsx';
 
 interface ModalDialogProps {
   readonly isOpen: boolean;
@@ -33,7 +34,9 @@ export function ModalDialog({ isOpen, setOpen, title, lead, children }: ModalDia
           }}
         >
           <Dialog.Title>{title}</Dialog.Title>
-          <Dialog.Description className="lead">{lead}</Dialog.Description>
+          <Dialog.Description className="lead">
+            <Translatable>{lead}</Translatable>
+          </Dialog.Description>
           {children}
           {/* Last, so that the dialog first gives the focus to its content. */}
           <Dialog.Close asChild>

@@ -1,4 +1,5 @@
 import { type ReactNode, useId, useLayoutEffect, useRef } from 'react';
+import { Translatable } from './translatable.tsx';
 import './page-layout.css';
 
 interface PageProps {
@@ -23,10 +24,10 @@ export function Page({ title, lead, guide, children }: PageProps) {
     <div className="page">
       <div className="page-head">
         <h2 ref={heading} tabIndex={-1}>
-          {title}
+          <Translatable>{title}</Translatable>
         </h2>
         <p>
-          {lead}{' '}
+          <Translatable>{lead}</Translatable>{' '}
           <a href={`manual/guides/${guide}.html`} target="_blank" rel="noreferrer">
             Read the guide
           </a>
@@ -49,8 +50,14 @@ export function PageSection({ title, lead, className = '', children }: PageSecti
   return (
     <section className={`page-section ${className}`} aria-labelledby={id}>
       <div>
-        <h3 id={id}>{title}</h3>
-        {lead !== undefined && <p className="note">{lead}</p>}
+        <Translatable as="h3" id={id}>
+          {title}
+        </Translatable>
+        {lead !== undefined && (
+          <Translatable as="p" className="note">
+            {lead}
+          </Translatable>
+        )}
       </div>
       {children}
     </section>

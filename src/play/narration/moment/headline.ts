@@ -29,6 +29,8 @@ export interface HeadlineText {
   readonly detail: string;
   /** True if the cluster cannot repair itself, or has broken a rule. */
   readonly isBroken: boolean;
+  /** The part of `detail` that changes with the clock. */
+  readonly runningTime?: string;
 }
 
 const DISAGREEMENT = 'The nodes disagree about the members.';
@@ -39,7 +41,7 @@ const say = (title: string, detail = '', isBroken = false): HeadlineText => ({ t
 export function headlineOf(narrated: Narrated, hide: readonly Detail[] = []): HeadlineText {
   if (hide.includes('roles')) return say(pluralize(narrated.view.world.nodes.length, 'node'));
   const text = describeState(narrated);
-  return hide.length === 0 ? text : { ...text, detail: '' };
+  return hide.length === 0 ? text : say(text.title, '', text.isBroken);
 }
 
 function describeState(narrated: Narrated): HeadlineText {
@@ -156,7 +158,9 @@ function describeLeaseWait(context: ViewContext, id: string, name: NameNode): st
 function describeLeaderless(context: ViewContext, { leaders, problem }: Account, name: NameNode): HeadlineText {
   const { view, nowUs } = context;
   const { sinceUs, leaderlessUs = sinceUs } = view.leadership;
-  const wait = markDoubts(`${(Math.max(0, nowUs - leaderlessUs) / 1_000_000).toFixed(1)} s`, view.leadership);
+  const runningTime = `${(Math.max(0, nowUs - leaderlessUs) / 1_000_000).toFixed(1)} s`;
+  const wait = markDoubts(runningTime, view.leadership);
+  const sayWait = (title: string, detail: string): HeadlineText => ({ ...say(title, detail), runningTime });
   const candidates = findCandidates(context);
   const isElecting = candidates.length > 0;
   // By hand, the time that has passed means nothing.
@@ -167,14 +171,14 @@ function describeLeaderless(context: ViewContext, { leaders, problem }: Account,
     const isPaused = view.world.machines[crowned.id]?.status === 'paused';
     const trouble = isPaused ? `The leader ${name(crowned.id)} is paused` : `${name(crowned.id)} has lost its majority`;
     if (isElecting) return say('Electing a new leader', `${trouble}.`);
-    return say(trouble, isByHand ? 'No working leader.' : `No working leader for ${wait}.`);
+    return isByHand ? say(trouble, 'No working leader.') : sayWait(trouble, `No working leader for ${wait}.`);
   }
   if (isByHand) return describeCandidates(context, candidates);
-  if (problem?.type === 'old-messages') return say('No leader', `Old messages delay the election, for ${wait} now.`);
-  if (isElecting) return say('Electing a leader', `No leader for ${wait}.`);
-  const since = /\b0\.0 s$/.test(wait) ? '' : `For ${wait} now. `;
-  if (view.world.manualElections === true) return say('No leader', `${since}The election timers are stopped.`);
-  return say('No leader', `${since}The election timers run.`);
+  if (problem?.type === 'old-messages')
+    return sayWait('No leader', `Old messages delay the election, for ${wait} now.`);
+  if (isElecting) return sayWait('Electing a leader', `No leader for ${wait}.`);
+  const timers = view.world.manualElections === true ? 'The election timers are stopped.' : 'The election timers run.';
+  return runningTime === '0.0 s' ? say('No leader', timers) : sayWait('No leader', `For ${wait} now. ${timers}`);
 }
 
 function describeCandidates(context: ViewContext, [first, ...rivals]: readonly NodeView[]): HeadlineText {

@@ -9,6 +9,7 @@ import { isToldByCaption } from './told-by-caption.ts';
 import type { Answer } from './use-commands.ts';
 import { countOf, percent, pluralize } from '../../../core/base/text.ts';
 import { Button } from '../../widgets/button.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 
 /** An answer of this many letters fits in one line on a phone. */
 const SHORT_ANSWER = 40;
@@ -63,7 +64,11 @@ export function LatestLines({ answer, hint, hasGraph, hasCaption }: LatestLinesP
       {isRequestShown && <RequestLine request={request} hasTicks />}
       {isEarlierShown && <RequestLine request={earlier} sentence={stranded} />}
       {isLoadShown && <LoadLine load={load} hasGraph={hasGraph} />}
-      {count === 0 && <p className="note latest-hint">{hint ?? 'Write a key, and watch it reach every log.'}</p>}
+      {count === 0 && (
+        <Translatable as="p" className="note latest-hint">
+          {hint ?? 'Write a key, and watch it reach every log.'}
+        </Translatable>
+      )}
     </div>
   );
 }

@@ -11,6 +11,7 @@ import { findStep, type Step, type Visit } from './next-step.ts';
 import { describeStep, LESSON, planStep, STEP_COUNT } from './step-offer.ts';
 import { splitForOneElection } from './timed-split.ts';
 import { findOwnRun, useVisit } from './use-visit.ts';
+import { Translatable } from '../../widgets/translatable.tsx';
 import './first-steps.css';
 
 /** The next step of a first visit. Its button stays from step to step, so that it keeps the focus of the keyboard. */
@@ -58,10 +59,11 @@ export function FirstSteps({ layout }: { readonly layout: StageLayout }) {
     <>
       {line && <GuideLine line={line} />}
       <div className="first-step floating" role="group" aria-label="First steps" data-step={step.type}>
-        {hasLesson && <p>{LESSON}</p>}
+        {hasLesson && <Translatable as="p">{LESSON}</Translatable>}
         <button type="button" aria-disabled={!isReady} onClick={accept}>
           {number !== undefined && <small>{`${number} of ${STEP_COUNT} `}</small>}
-          <b>{hasLesson ? `Next: ${title}` : title}</b> {!hasLesson && <span>{detail}</span>}
+          <Translatable as="b">{hasLesson ? `Next: ${title}` : title}</Translatable>{' '}
+          {!hasLesson && <Translatable>{detail}</Translatable>}
         </button>
         <IconButton icon={X} label="Hide the first steps" onClick={close} />
       </div>

@@ -8,6 +8,7 @@ import { commandKey } from '../../state/shortcuts.ts';
 import { jumpKinds } from '../../state/clock-keys.ts';
 import { MESSAGE_KEY, WRITE_KEY } from '../../views/stage/use-node-keys.ts';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 import './help.css';
 
 const gestures: readonly (readonly [gesture: string, effect: string])[] = [
@@ -86,10 +87,10 @@ export function HelpDialog() {
           <dl>
             {glossary.map(({ name, meaning }) => (
               <div key={name}>
-                <dt>{name}</dt>
-                <dd>
+                <Translatable as="dt">{name}</Translatable>
+                <Translatable as="dd">
                   <SectionLinks text={meaning} />
-                </dd>
+                </Translatable>
               </div>
             ))}
           </dl>

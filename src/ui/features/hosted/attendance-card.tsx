@@ -10,6 +10,7 @@ import type { HostedStatus } from '../../../play/control/hosted-cluster.ts';
 import { namesIn } from '../../../play/narration/names/devices.ts';
 import { GuideCard } from '../../widgets/guide-card.tsx';
 import { RemoveAbsentButton } from './remove-absent-button.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 
 /** Warns the host before the majority ends, and removes the devices that have gone home. Afterwards it is too late for both. */
 export function AttendanceCard({ hosted }: { readonly hosted: HostedStatus }) {
@@ -27,7 +28,9 @@ export function AttendanceCard({ hosted }: { readonly hosted: HostedStatus }) {
       title={isWarning ? AT_RISK : 'Absent devices are still members'}
       role="status"
     >
-      <p>{isWarning && missing.length === 0 ? TWO_VOTERS : describeAttendance(attendance, name)}</p>
+      <Translatable as="p">
+        {isWarning && missing.length === 0 ? TWO_VOTERS : describeAttendance(attendance, name)}
+      </Translatable>
       <RemoveAbsentButton hosted={hosted} absent={absent} noun="devices" />
     </GuideCard>
   );

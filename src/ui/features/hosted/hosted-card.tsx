@@ -18,6 +18,7 @@ import { hostedScreen, useHosted } from './hosted-state.ts';
 import { HAS_ENDED, remedyWords } from './hosted-words.ts';
 import { OwnNode } from './own-node.tsx';
 import { StartOverButton } from './start-over-button.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 
 /** The trouble of a hosted cluster, and the node of this tab. */
 export function HostedCard({ showsNode }: { readonly showsNode: boolean }) {
@@ -44,7 +45,7 @@ export function Trouble({ hosted }: { readonly hosted: HostedStatus }) {
   if (hosted.hasEnded) {
     return (
       <GuideCard className="hosted-trouble" icon={TriangleAlert} title="This cluster has ended" role="status">
-        <p>{HAS_ENDED}</p>
+        <Translatable as="p">{HAS_ENDED}</Translatable>
       </GuideCard>
     );
   }
@@ -61,7 +62,9 @@ export function Trouble({ hosted }: { readonly hosted: HostedStatus }) {
         data-majority="offline"
         role="status"
       >
-        <p>It reaches no machine of the cluster. Check its network. The page reconnects by itself.</p>
+        <Translatable as="p">
+          It reaches no machine of the cluster. Check its network. The page reconnects by itself.
+        </Translatable>
       </GuideCard>
     );
   }
@@ -81,7 +84,7 @@ export function Trouble({ hosted }: { readonly hosted: HostedStatus }) {
       <ul>
         {listAbsences(hosted, loss).map(({ id, remedy }) => (
           <li key={id}>
-            <b>{name(id)}:</b> {remedyWords[remedy]}
+            <b>{name(id)}:</b> <Translatable>{remedyWords[remedy]}</Translatable>
           </li>
         ))}
       </ul>

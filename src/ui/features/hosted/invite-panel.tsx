@@ -13,6 +13,7 @@ import { hostedScreen, useHosted } from './hosted-state.ts';
 import { countParticipants, explainNoJoins } from './hosted-words.ts';
 import { InvitationCode } from './invitation-code.tsx';
 import { StartOverButton } from './start-over-button.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 
 /** Covers the side panel while it is open. It opens by itself for a host that is alone. */
 export function InvitePanel() {
@@ -49,20 +50,26 @@ function OpenPanel({ hosted }: { readonly hosted: HostedStatus }) {
       </div>
       {isHost && isAnyoneMissing && <AttendanceCard hosted={hosted} />}
       <p className={obstacle === undefined ? 'note' : 'hosted-warning'} role="status">
-        {obstacle ?? 'With a phone or a browser on this network:'}
+        <Translatable>{obstacle ?? 'With a phone or a browser on this network:'}</Translatable>
       </p>
       {!hasEnded && !isStartingOver && (
         <>
           <InvitationCode invitation={invitation} />
-          <p className="note">Or as a process on another machine:</p>
+          <Translatable as="p" className="note">
+            Or as a process on another machine:
+          </Translatable>
           <JoinLine
             key={invitation}
             line={`${hosted.isNpmRun === true ? 'npm run' : 'whitewater'} join "${invitation}"`}
           />
-          <p className="note">
+          <Translatable as="p" className="note">
             Anyone with this code controls the cluster, and its traffic is not encrypted. Use it for experiments.
-          </p>
-          {hasTwoVoters && <p className="hosted-warning">Two voters need both. With a third, one can fail.</p>}
+          </Translatable>
+          {hasTwoVoters && (
+            <Translatable as="p" className="hosted-warning">
+              Two voters need both. With a third, one can fail.
+            </Translatable>
+          )}
         </>
       )}
       <div className="invite-foot">

@@ -8,6 +8,7 @@ import { recall, remember } from '../../widgets/memory.ts';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
 import { useHosted } from './hosted-state.ts';
 import { explainNoJoins } from './hosted-words.ts';
+import { Translatable } from '../../widgets/translatable.tsx';
 
 /** The keys under which the browser remembers the cluster that it has asked about, and the name that it got. */
 const ASKED = 'asked-to-join';
@@ -93,7 +94,7 @@ function JoinForm({ hosted, onDone }: { readonly hosted: HostedStatus; readonly 
       />
       {(obstacle ?? failure) !== undefined && (
         <p className="field-error" role="alert">
-          {obstacle ?? failure}
+          <Translatable>{obstacle ?? failure}</Translatable>
         </p>
       )}
       <div className="large-buttons">

@@ -19,6 +19,7 @@ import { measureWidth } from '../../widgets/text-width.ts';
 import { describeOwnNode, isJoinAbandoned, warnOfPromotion } from './hosted-words.ts';
 import { LargeNode } from './large-node.tsx';
 import { contextOf } from '../../../play/narration/narrated.ts';
+import { Translatable } from '../../widgets/translatable.tsx';
 
 interface OwnNodeProps {
   readonly hosted: HostedStatus;
@@ -40,8 +41,8 @@ export function OwnNode({ hosted, children }: OwnNodeProps) {
   return (
     <section className="own-node" aria-label="Your node">
       <div className="own-words">
-        <h2>{title}</h2>
-        <p>{detail}</p>
+        <Translatable as="h2">{title}</Translatable>
+        <Translatable as="p">{detail}</Translatable>
       </div>
       <LargeNode id={id} />
       <OwnLog id={id} />

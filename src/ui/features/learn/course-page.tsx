@@ -18,6 +18,7 @@ import { findNextChapter, readProgress } from './progress.ts';
 import { ScenePicture } from './scene-picture.tsx';
 import { SketchPicture } from './sketch.tsx';
 import { sketchOfStory } from './story-sketches.ts';
+import { Translatable } from '../../widgets/translatable.tsx';
 import './learn.css';
 
 /** The chapters in their order, the incidents, practice, the challenges, and the tools of a teacher. */
@@ -95,9 +96,11 @@ function NextUp({ chapter }: { readonly chapter: Chapter | undefined }) {
           <SketchPicture sketch={sketchOfStory(chapter?.id ?? '')} />
         )}
       </div>
-      <p className="note">{chapter ? `Chapter ${chapter.number}` : 'You have finished the course'}</p>
-      <strong>{chapter?.story.title ?? BUILD_TITLE}</strong>
-      <p>{chapter?.story.summary ?? BUILD_SUMMARY}</p>
+      <Translatable as="p" className="note">
+        {chapter ? `Chapter ${chapter.number}` : 'You have finished the course'}
+      </Translatable>
+      <Translatable as="strong">{chapter?.story.title ?? BUILD_TITLE}</Translatable>
+      <Translatable as="p">{chapter?.story.summary ?? BUILD_SUMMARY}</Translatable>
       <Button look="primary" onClick={() => (chapter ? openChapter(chapter.id) : openPlace('build'))}>
         {chapter === undefined ? 'Go to Build' : hasBegun ? 'Continue' : 'Start the course'}
         <ArrowRight size={18} aria-hidden="true" />
@@ -117,8 +120,8 @@ function ChapterRow({ chapter, isNext }: { readonly chapter: Chapter; readonly i
     <li>
       <a href={addressOfChapter(id)} aria-current={isNext ? 'step' : undefined} data-done={isDone ? '' : undefined}>
         <span className="course-number">{number}</span>
-        <strong>{story.title}</strong>
-        <span className="note">{story.summary}</span>
+        <Translatable as="strong">{story.title}</Translatable>
+        <Translatable className="note">{story.summary}</Translatable>
         <span className="course-state">
           {isDone && <Check size={16} strokeWidth={3} aria-hidden="true" />}
           {score
@@ -139,8 +142,8 @@ function BuildRow() {
         <span className="course-number">
           <Hammer size={16} aria-hidden="true" />
         </span>
-        <strong>{BUILD_TITLE}</strong>
-        <span className="note">{BUILD_SUMMARY}</span>
+        <Translatable as="strong">{BUILD_TITLE}</Translatable>
+        <Translatable className="note">{BUILD_SUMMARY}</Translatable>
       </a>
     </li>
   );

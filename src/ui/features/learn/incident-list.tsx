@@ -5,6 +5,7 @@ import { type Incident, INCIDENT_LIST_ID, incidents } from './incidents.ts';
 import { readProgress } from './progress.ts';
 import { SketchPicture } from './sketch.tsx';
 import { sketchOfStory } from './story-sketches.ts';
+import { Translatable } from '../../widgets/translatable.tsx';
 import './incident-list.css';
 
 /** One card for each incident. It leads to the failure, whose end leads to the cure. */
@@ -32,11 +33,11 @@ function IncidentCard({ incident: { id, failure, cure } }: { readonly incident: 
   return (
     <li>
       <a href={addressOfChapter(id)}>
-        <strong>{title}</strong>
+        <Translatable as="strong">{title}</Translatable>
         <span className="incident-origin">
           <b>{system}</b> {year}
         </span>
-        <span className="note">{summary}</span>
+        <Translatable className="note">{summary}</Translatable>
         <span className="incident-picture">
           <SketchPicture sketch={sketchOfStory(id)} />
           {readProgress(cure).isDone && (

@@ -4,6 +4,7 @@ import { readVisit, returnTo, saveVisit } from './chapter-visit.ts';
 import { ChapterLink } from './follow-up-links.tsx';
 import { type Incident, INCIDENT_LIST_ID, incidents } from './incidents.ts';
 import { PageStory } from './page-story.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 
 const toList = { label: 'All incidents', go: () => openChapter(INCIDENT_LIST_ID) };
 
@@ -25,7 +26,7 @@ export function IncidentScreen({ incident, isCure }: { readonly incident: Incide
       ending={
         next && (
           <p className="story-coming">
-            <strong>{`${isCure ? 'Next' : 'The cure'}: ${next.story.title}`}</strong>
+            <Translatable as="strong">{`${isCure ? 'Next' : 'The cure'}: ${next.story.title}`}</Translatable>
           </p>
         )
       }

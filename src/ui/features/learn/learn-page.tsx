@@ -14,6 +14,7 @@ import { INCIDENT_LIST_ID, incidents } from './incidents.ts';
 import { keepOwnStory, OWN_STORY_ID, ownStoryStore } from './own-story.ts';
 import { PageStory } from './page-story.tsx';
 import { useStoryAddress } from './use-story-address.ts';
+import { Translatable } from '../../widgets/translatable.tsx';
 
 /** The course, or the story that the address names. */
 export function LearnPage() {
@@ -63,14 +64,14 @@ function ChapterScreen({ chapter }: { readonly chapter: Chapter }) {
       }
       ending={
         <p className="story-coming">
-          <strong>Next: {next?.story.title ?? 'Build your own Raft'}</strong>
-          <span>
+          <Translatable as="strong">Next: {next?.story.title ?? 'Build your own Raft'}</Translatable>
+          <Translatable>
             {next?.part === part
               ? next.story.summary
               : next
                 ? 'You know the basics now. The advanced chapters begin here.'
                 : 'This is the end of the course.'}
-          </span>
+          </Translatable>
         </p>
       }
     />

@@ -1,6 +1,7 @@
 import MarkdownIt, { type Token } from 'markdown-it';
 import type { ReactNode } from 'react';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 
 const markdown = new MarkdownIt('zero', { linkify: true }).enable([
   'list',
@@ -38,7 +39,11 @@ function renderToken(token: Token, children: ReactNode, key: number): ReactNode 
     case 'inline':
       return children;
     case 'paragraph_open':
-      return <p key={key}>{children}</p>;
+      return (
+        <Translatable as="p" key={key}>
+          {children}
+        </Translatable>
+      );
     case 'bullet_list_open':
       return <ul key={key}>{children}</ul>;
     case 'ordered_list_open':

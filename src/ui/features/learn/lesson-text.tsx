@@ -1,6 +1,7 @@
 import type { HTMLAttributes } from 'react';
 import { lazyPart } from '../../state/lazy-part.tsx';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 import './lesson-text.css';
 
 const LessonMarkdown = lazyPart(
@@ -12,15 +13,15 @@ const LessonMarkdown = lazyPart(
 export function LessonText({ text, children, ...box }: { readonly text: string } & HTMLAttributes<HTMLElement>) {
   if (!/[\n`]|https?:\/\//i.test(text)) {
     return (
-      <p {...box}>
+      <Translatable as="p" {...box}>
         {children}
         <ExplainedText text={text} />
-      </p>
+      </Translatable>
     );
   }
   return (
     <div {...box} data-markdown="">
-      {children}
+      {children !== undefined && <Translatable>{children}</Translatable>}
       <LessonMarkdown text={text} placeholder={<p>{text}</p>} />
     </div>
   );

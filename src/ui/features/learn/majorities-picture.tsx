@@ -1,6 +1,7 @@
 import { GripHorizontal, Server } from 'lucide-react';
 import { type CSSProperties, type KeyboardEvent, type PointerEvent, useRef, useState } from 'react';
 import { listed } from '../../../core/base/text.ts';
+import { Translatable } from '../../widgets/translatable.tsx';
 import '../../views/emphasis.css';
 import './majorities.css';
 
@@ -42,8 +43,10 @@ export function MajoritiesPicture({ servers, labels }: MajoritiesPictureProps) {
         ))}
       </div>
       <figcaption>
-        <strong role="status">{`${listed(shared)} ${shared.length === 1 ? 'is' : 'are'} in both.`}</strong>
-        {`To stay apart, they would need ${size} + ${size} servers. There are only ${servers.length}.`}
+        <strong role="status">
+          <Translatable>{`${listed(shared)} ${shared.length === 1 ? 'is' : 'are'} in both.`}</Translatable>
+        </strong>
+        <Translatable>{`To stay apart, they would need ${size} + ${size} servers. There are only ${servers.length}.`}</Translatable>
       </figcaption>
     </figure>
   );

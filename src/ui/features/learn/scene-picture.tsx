@@ -2,6 +2,7 @@ import { Server, ServerOff, TriangleAlert, UserRound, X } from 'lucide-react';
 import { Fragment } from 'react';
 import type { DrawnScene } from '../../../learn/stories/picture.ts';
 import { MajoritiesPicture } from './majorities-picture.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 import './scene.css';
 
 const serverIcons = { up: Server, down: ServerOff, wrong: TriangleAlert } as const;
@@ -40,7 +41,9 @@ export function ScenePicture({ scene: { servers, clients, link, majorities } }: 
                     ))}
                   </ul>
                 </div>
-                <p className="scene-note">{note}</p>
+                <Translatable as="p" className="scene-note">
+                  {note}
+                </Translatable>
               </div>
             </Fragment>
           );
@@ -59,7 +62,11 @@ function Clients({ clients }: Pick<DrawnScene, 'clients'>) {
             <UserRound aria-hidden="true" />
             {name}
           </strong>
-          {says !== undefined && <q>{says}</q>}
+          {says !== undefined && (
+            <q>
+              <Translatable>{says}</Translatable>
+            </q>
+          )}
           {to !== undefined && <i className="scene-arrow" />}
         </div>
       ))}

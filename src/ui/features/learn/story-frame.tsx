@@ -11,6 +11,7 @@ import { PracticeFrame } from './practice/practice-frame.tsx';
 import { BROKEN_LINK, readStoryLink, storyLinkInAddress } from './story-link.ts';
 import { StoryScreen } from './story-screen.tsx';
 import { START } from './story-session.ts';
+import { Translatable } from '../../widgets/translatable.tsx';
 
 const OPEN = 'Open in Whitewater';
 const arrow = <ArrowUpRight size={18} aria-hidden="true" />;
@@ -89,9 +90,11 @@ function renderFile(yaml: string) {
   const { title, summary } = parseChallenge(yaml);
   return (
     <div className="story-message">
-      <h2>Challenge: {title}</h2>
-      <p>{summary}</p>
-      <p className="note">A challenge needs the tools of the whole page.</p>
+      <Translatable as="h2">Challenge: {title}</Translatable>
+      <Translatable as="p">{summary}</Translatable>
+      <Translatable as="p" className="note">
+        A challenge needs the tools of the whole page.
+      </Translatable>
       <a className="button primary" {...linkTo(location.hash)}>
         {OPEN}
         {arrow}
@@ -103,8 +106,8 @@ function renderFile(yaml: string) {
 function renderFailure(error: unknown) {
   return (
     <div className="story-message">
-      <h2>{BROKEN_LINK.title}</h2>
-      <p>{BROKEN_LINK.advice}</p>
+      <Translatable as="h2">{BROKEN_LINK.title}</Translatable>
+      <Translatable as="p">{BROKEN_LINK.advice}</Translatable>
       <ErrorList lines={errorMessage(error)} />
     </div>
   );

@@ -1,6 +1,7 @@
 import type { ReactNode } from 'react';
 import { splitSource, type StoryOrigin } from '../../../learn/stories/origin.ts';
 import { LessonLabel } from './lesson-text.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 
 /** Names the real case below the title, and says that the nodes are not that system. */
 export function OriginLine({ origin: { system, year, source } }: { readonly origin: StoryOrigin }): ReactNode {
@@ -8,10 +9,10 @@ export function OriginLine({ origin: { system, year, source } }: { readonly orig
   return (
     <p className="story-origin">
       {system !== undefined && (
-        <>
-          Our nodes stand in for <strong>{system}</strong>
+        <Translatable>
+          Our nodes stand in for <strong className="notranslate">{system}</strong>
           {year === undefined ? '. ' : ` (${year}). `}
-        </>
+        </Translatable>
       )}
       {system === undefined && year !== undefined && `Year: ${year}. `}
       {source !== undefined && <Source source={source} />}

@@ -13,6 +13,7 @@ import { StoryPicture } from './story-picture.tsx';
 import type { Bookmark, StorySession } from './story-session.ts';
 import { StepWords, StoryEnd } from './story-words.tsx';
 import { useStory } from './use-story.ts';
+import { Translatable } from '../../widgets/translatable.tsx';
 import './story.css';
 
 /** What the page or the frame around a story adds to it. */
@@ -45,7 +46,7 @@ export function StoryScreen({ yaml, bookmark, onMove, ...surroundings }: StorySc
   if ('error' in running) {
     return (
       <div className="story-message">
-        <h2>This story does not open</h2>
+        <Translatable as="h2">This story does not open</Translatable>
         <ErrorList lines={running.error} />
       </div>
     );
@@ -101,10 +102,10 @@ function Steps({
       data-phase={phase}
     >
       <div className="story-head">
-        <h2>
+        <Translatable as="h2">
           {number !== undefined && <span>{number} </span>}
           {story.title}
-        </h2>
+        </Translatable>
         <IconButton icon={RotateCcw} label="Restart" onClick={session.restart} />
         {tools}
         <OriginLine origin={story} />

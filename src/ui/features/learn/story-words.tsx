@@ -5,6 +5,7 @@ import { usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { LessonLabel, LessonText } from './lesson-text.tsx';
 import { gradeAnswers, scoreOf } from './score.ts';
 import type { Bookmark, StoryState } from './story-session.ts';
+import { Translatable } from '../../widgets/translatable.tsx';
 
 interface AnswerProps {
   readonly state: StoryState;
@@ -52,9 +53,9 @@ function Choices({ ask, state: { phase, given }, onAnswer }: AnswerProps & { rea
       data-pointed={hasMoved && phase === 'reading' ? '' : undefined}
       onPointerMove={() => setMoved(true)}
     >
-      <legend>
+      <Translatable as="legend">
         <LessonLabel text={ask.question} />
-      </legend>
+      </Translatable>
       {choices.map((choice) => {
         const isGiven = phase !== 'reading' && choice === given;
         const truth = ask.answer.includes(choice) ? 'right' : isGiven ? 'wrong' : undefined;
@@ -68,7 +69,9 @@ function Choices({ ask, state: { phase, given }, onAnswer }: AnswerProps & { rea
             data-result={result}
             onClick={() => onAnswer(choice)}
           >
-            <LessonLabel text={choice} />
+            <Translatable>
+              <LessonLabel text={choice} />
+            </Translatable>
             {result && <ResultMark result={result} />}
           </button>
         );
@@ -109,7 +112,7 @@ export function StoryEnd({ story, answers }: { readonly story: Story } & Pick<Bo
   if (story.rule !== undefined) {
     return (
       <div className="story-rule">
-        <h3>The rule</h3>
+        <Translatable as="h3">The rule</Translatable>
         <LessonText id="story-text" text={story.rule} />
         {paper}
       </div>
@@ -118,17 +121,19 @@ export function StoryEnd({ story, answers }: { readonly story: Story } & Pick<Bo
   const score = scoreOf(story, answers);
   return (
     <>
-      <h3 id="story-text">{score === undefined ? 'Finished' : `${score.right} of ${score.total} right`}</h3>
+      <Translatable as="h3" id="story-text">
+        {score === undefined ? 'Finished' : `${score.right} of ${score.total} right`}
+      </Translatable>
       {score === undefined ? (
-        <p>{story.summary}</p>
+        <Translatable as="p">{story.summary}</Translatable>
       ) : (
         <ul className="story-results">
           {gradeAnswers(story, answers).map(({ step, question, result }) => (
             <li key={step}>
               <ResultMark result={result} />
-              <span>
+              <Translatable>
                 <LessonLabel text={question} />
-              </span>
+              </Translatable>
             </li>
           ))}
         </ul>

@@ -5,6 +5,7 @@ import { type DecisionWords, wordDecision } from '../../../play/narration/words/
 import type { SabotageName } from '../../../core/raft/rules.ts';
 import { usePlaygroundStore } from '../../state/hooks.ts';
 import { DecisionSteps } from './decision-steps.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 import './decision-card.css';
 
 interface DecisionCardProps {
@@ -56,15 +57,19 @@ export function DecisionCard({
     <div ref={card} className="decision-card">
       {tools}
       <div aria-live={isAnnounced ? 'polite' : 'off'} aria-atomic="true">
-        <h2>
+        <Translatable as="h2">
           {isEarlier && 'Earlier: '}
           {words?.title ?? emptyTitle}
-        </h2>
-        {words?.input !== undefined && <p className="note">{words.input}</p>}
+        </Translatable>
+        {words?.input !== undefined && (
+          <Translatable as="p" className="note">
+            {words.input}
+          </Translatable>
+        )}
         {words !== undefined && <DecisionSteps words={words} onShowHarm={onShowHarm} />}
         {words?.difference !== undefined && (
           <p className="note decision-difference">
-            {words.difference} {differenceLink}
+            <Translatable>{words.difference}</Translatable> {differenceLink}
           </p>
         )}
         {children}

@@ -4,6 +4,7 @@ import type { DecisionWords } from '../../../play/narration/words/decision-words
 import type { SabotageName } from '../../../core/raft/rules.ts';
 import { Button } from '../../widgets/button.tsx';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 import './decision-steps.css';
 
 const icons = { passed: Check, failed: X, noted: Minus, broken: Unlink };
@@ -18,20 +19,32 @@ interface DecisionStepsProps {
 export function DecisionSteps({ words: { checks, effects, gap }, onShowHarm }: DecisionStepsProps): ReactNode {
   return (
     <>
-      {gap !== undefined && <p className="note">{gap}</p>}
+      {gap !== undefined && (
+        <Translatable as="p" className="note">
+          {gap}
+        </Translatable>
+      )}
       <ol className="decision-steps">
         {checks.map(({ heading, mark, text, section, isDeciding, broken, sabotage }, place) => {
           const Icon = icons[mark];
           return (
             <li key={`${String(place)} ${text}`} data-mark={mark}>
-              {heading !== undefined && <p className="note decision-input">{heading}</p>}
+              {heading !== undefined && (
+                <Translatable as="p" className="note decision-input">
+                  {heading}
+                </Translatable>
+              )}
               <Icon size={16} role="img" aria-label={mark} />
               <div>
                 <span className="decision-section">
                   <ExplainedText text={section} />
                 </span>
-                {isDeciding ? <strong>{text}</strong> : text}{' '}
-                {broken !== undefined && <p className="decision-broken">{broken}</p>}
+                <Translatable as={isDeciding ? 'strong' : 'span'}>{text}</Translatable>{' '}
+                {broken !== undefined && (
+                  <Translatable as="p" className="decision-broken">
+                    {broken}
+                  </Translatable>
+                )}
                 {sabotage !== undefined && onShowHarm !== undefined && (
                   <Button look="link" onClick={() => onShowHarm(sabotage)}>
                     What goes wrong without this rule?
@@ -44,7 +57,9 @@ export function DecisionSteps({ words: { checks, effects, gap }, onShowHarm }: D
         {effects.map((text, place) => (
           <li key={`${String(place)} ${text}`}>
             <ArrowRight size={16} role="img" aria-label="then" />
-            <div>{text}</div>
+            <div>
+              <Translatable>{text}</Translatable>
+            </div>
           </li>
         ))}
       </ol>

@@ -19,6 +19,7 @@ import { windowAround } from './time-window.ts';
 import { durationOf, pluralize } from '../../../core/base/text.ts';
 import { EventDecisionLink } from '../decision/decision-link.tsx';
 import { spacingOf, toSpaced } from '../../../core/timeline/view/spacing.ts';
+import { Translatable } from '../../widgets/translatable.tsx';
 
 interface SelectedEventProps {
   readonly trace: EventTrace;
@@ -38,11 +39,11 @@ export function SelectedEvent({ trace, onSelect }: SelectedEventProps) {
   return (
     <div className="diagram-selected">
       <div role="status">
-        <h2>{description.text}</h2>
+        <Translatable as="h2">{description.text}</Translatable>
         {event.event.type === 'message-sent' && <CarriedChanges message={event.event.message} className="lead" />}
-        <p className="lead">
+        <Translatable as="p" className="lead">
           <ExplainedText text={explainReason(timeline, trace.index, origin, description)} />
-        </p>
+        </Translatable>
       </div>
       <div className="diagram-offers">
         <EventDecisionLink index={trace.index} />

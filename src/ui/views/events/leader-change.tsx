@@ -16,6 +16,7 @@ import type { PlaybackActions } from '../../state/store.ts';
 import { countOf, durationOf } from '../../../core/base/text.ts';
 import { LEASE_LOST } from '../../../core/timeline/describe/event-texts.ts';
 import { findShortTiming } from '../../../play/account/short-timing.ts';
+import { Translatable } from '../../widgets/translatable.tsx';
 
 /** Undefined unless the leader before this change stepped down because of its lease. */
 export function describeLostLease({ view }: Timeline, { term }: LeaderChange): string | undefined {
@@ -95,15 +96,15 @@ export function LeaderChangeCost({ timeline, change }: LeaderChangeCostProps) {
       : (advice ?? short?.advice);
   return (
     <>
-      <span>{`${describeLeaderChange(change)}. ${describeUnsent(timeline, change)}`}</span>
-      <span>
+      <Translatable>{`${describeLeaderChange(change)}. ${describeUnsent(timeline, change)}`}</Translatable>
+      <Translatable>
         {lostLease && `${lostLease}. `}
         {leaseWait &&
           `${change.leader} had to wait up to ${durationOf(leaseWait.untilUs - change.electedUs)} for an earlier lease. `}
         {cause ??
           `The election timeout of ${change.leader} was ${countOf(min)} to ${countOf(max)} ms. ` +
             `Clients wait up to ${countOf(waitMs)} ms for a node that does not answer.`}
-      </span>
+      </Translatable>
     </>
   );
 }

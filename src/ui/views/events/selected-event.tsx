@@ -14,6 +14,7 @@ import { contextOf } from '../../../play/narration/narrated.ts';
 import { explainReason } from './explain-event.tsx';
 import { WatchAgain } from './leader-change.tsx';
 import { EventDecisionLink } from '../decision/decision-link.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 
 /** Explains the selected event. While the clock is paused it explains the last one, so that each step is explained. */
 export function SelectedEvent({ index }: { readonly index: EventIndex }) {
@@ -29,7 +30,7 @@ export function SelectedEvent({ index }: { readonly index: EventIndex }) {
   if (cursor === undefined && timeline.length === pause.length && !isListed) {
     return (
       <p className="explained hint" role="status">
-        Click an event, or take a step, to see why it happens.
+        <Translatable>Click an event, or take a step, to see why it happens.</Translatable>
       </p>
     );
   }
@@ -54,16 +55,19 @@ function Explanation({ position, isListed }: { readonly position: number; readon
     <div className="explained" role="status" aria-live={isReplaying ? 'off' : 'polite'}>
       <div className="explained-head">
         <WhatIfButton index={position} />
-        <strong>{description.text}.</strong> {!isListed && <span className="note">Not in the list.</span>}
+        <Translatable as="strong">{description.text}.</Translatable>{' '}
+        {!isListed && <span className="note">Not in the list.</span>}
       </div>
       <p>
-        <ExplainedText text={explainReason(timeline, position, origin, description)} />{' '}
+        <Translatable>
+          <ExplainedText text={explainReason(timeline, position, origin, description)} />
+        </Translatable>{' '}
         {!isReplaying && <EventDecisionLink index={position} look="link" />}
       </p>
       {sent?.event.type === 'message-sent' && <MessageFields from={sent.actor} message={sent.event.message} />}
       {change !== undefined && (
         <p>
-          {`${describeLeaderChange(change)}. `}
+          <Translatable>{`${describeLeaderChange(change)}. `}</Translatable>
           <WatchAgain change={change} look="link" /> <OutageCostButton change={change} />
         </p>
       )}

@@ -9,6 +9,7 @@ import { LogOptions } from './log-options.tsx';
 import { noteRestarts } from './restart-note.ts';
 import { countOf } from '../../../core/base/text.ts';
 import { useInspection } from '../../state/inspection.ts';
+import { Translatable } from '../../widgets/translatable.tsx';
 import './logs.css';
 
 interface LogsPanelProps {
@@ -51,7 +52,9 @@ export function LogsPanel({
         <>
           <LogGrid isGuided={isGuided} opening={opening} open={open} />
           {isEmpty && !isGuided && (
-            <p className="log-empty">{areLogsUnknown ? 'This file does not tell the logs.' : emptyHint}</p>
+            <Translatable as="p" className="log-empty">
+              {areLogsUnknown ? 'This file does not tell the logs.' : emptyHint}
+            </Translatable>
           )}
           {isCompact && options}
           {!isCompact && !isGuided && (

@@ -10,6 +10,7 @@ import { findDropRegion, layOutMap, type MapFrame, placeDropSpots, stageLayoutOf
 import { MapRoutes } from './map-routes.tsx';
 import { DropSigns, MapSigns } from './map-signs.tsx';
 import { PresetOffer } from './preset-offer.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 
 type MapViewProps = MapFrame & Pick<StageDrawingProps, 'zoom' | 'mode'>;
 
@@ -58,11 +59,11 @@ function ClusterMap({ regions, room, width, height, zoom, mode }: MapViewProps &
         }}
       />
       {mode === 'free' && width > 760 && (
-        <p className="map-hint">
+        <Translatable as="p" className="map-hint">
           Drag a node to move it.
           <br />
           Click a city to fail it.
-        </p>
+        </Translatable>
       )}
     </>
   );

@@ -10,6 +10,7 @@ import { focusRingFrom } from './use-node-keys.ts';
 import { cutOff } from './cut-off.ts';
 import { RepairButtons } from './repair-buttons.tsx';
 import { listed } from '../../../core/base/text.ts';
+import { Translatable } from '../../widgets/translatable.tsx';
 
 interface CutBarProps {
   readonly picked: readonly NodeId[];
@@ -47,7 +48,9 @@ function CutBar({ picked, onCut }: CutBarProps) {
       role="group"
       aria-label="Partition the network"
     >
-      <p>{isMap ? 'Draw a line or a loop, or pick nodes.' : 'Draw a line or a loop, drag a node, or pick some.'}</p>
+      <Translatable as="p">
+        {isMap ? 'Draw a line or a loop, or pick nodes.' : 'Draw a line or a loop, drag a node, or pick some.'}
+      </Translatable>
       <Button
         disabled={action === undefined}
         onClick={() => {

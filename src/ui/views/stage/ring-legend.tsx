@@ -7,6 +7,7 @@ import { createInk } from '../../widgets/ink.ts';
 import { CountedRing, DissentMark, JointHalves, PendingMark } from './member-marks.tsx';
 import { ClockMark, DiskMark, SlowMark } from './rim-marks.tsx';
 import { LostCross } from './link-marks.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 import './legend.css';
 
 const plain: MessageShape = { form: 'ballot', hollow: false, crossed: false, dashed: false, ticks: [], term: 1 };
@@ -46,9 +47,9 @@ export function RingLegend() {
   return (
     <div className="ring-legend">
       <h2>Legend</h2>
-      <p>
+      <Translatable as="p">
         <ExplainedText text="Colour and number show the term. A write is a chip with its key and value: dashed until it is committed, then filled and locked on the leader." />
-      </p>
+      </Translatable>
       <ul>
         {nodeSamples.map(([status, meaning]) => (
           <Sample key={status} meaning={meaning}>
@@ -57,9 +58,9 @@ export function RingLegend() {
         ))}
         <li>
           <MajorityMark tallies={[{ count: 1, voters: 3 }]} unit="vote" />
-          <span>
+          <Translatable>
             <ExplainedText text="A dot for each voter, filled if it has voted or has a copy. A majority reaches the line. Two rows: the old and the new voters." />
-          </span>
+          </Translatable>
         </li>
         <Sample meaning="Time until its election timer runs out. Around a leader: its lease. A badge says when the lease ends, or until when a new leader waits for an earlier one.">
           <circle className="timer-sample" r={9} pathLength={100} strokeDasharray="60 40" transform="rotate(125)" />
@@ -98,17 +99,18 @@ export function RingLegend() {
         {messageSamples.map(([shape, meaning]) => (
           <li key={meaning}>
             <CanvasSample shape={shape} />
-            <span>
+            <Translatable>
               <ExplainedText text={meaning} />
-            </span>
+            </Translatable>
           </li>
         ))}
         <li>
-          <CanvasSample shape={undefined} />A message was lost, or its receiver is down.
+          <CanvasSample shape={undefined} />
+          <Translatable>A message was lost, or its receiver is down.</Translatable>
         </li>
         <li className="faded-sample">
           <CanvasSample shape={heartbeat} />
-          Faded: its receiver is down.
+          <Translatable>Faded: its receiver is down.</Translatable>
         </li>
       </ul>
       <h3>Network</h3>
@@ -146,9 +148,9 @@ function Sample({ meaning, children }: { readonly meaning: string; readonly chil
       >
         {children}
       </svg>
-      <span>
+      <Translatable>
         <ExplainedText text={meaning} />
-      </span>
+      </Translatable>
     </li>
   );
 }

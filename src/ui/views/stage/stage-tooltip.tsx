@@ -17,6 +17,7 @@ import { describeSilence, findDeviceName, isUnreachable } from '../../../play/na
 import { nameMessage } from './pointed-messages.ts';
 import { type Emphasis, useEmphasis } from '../../state/emphasis.ts';
 import { hasOnlyMessages } from '../../state/hidden-details.ts';
+import { Translatable } from '../../widgets/translatable.tsx';
 
 interface TooltipProps {
   readonly layout: StageLayout;
@@ -109,7 +110,7 @@ function ClickHint({ target, isByKey }: Required<Pick<Pointed, 'target' | 'isByK
     HINT_INTERVAL_MS,
     selectWorld,
   );
-  return hint === undefined ? null : <p>{hint}</p>;
+  return hint === undefined ? null : <Translatable as="p">{hint}</Translatable>;
 }
 
 /** Names the target with only the words that a story has introduced. */

@@ -21,6 +21,7 @@ import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
 import { useEmphasis } from '../../state/emphasis.ts';
 import { selectTurn, usePacedCaption, WORD_INTERVAL_MS } from './word-pace.ts';
 import { placeWhy, type WhyPlace } from './why-place.ts';
+import { Translatable } from '../../widgets/translatable.tsx';
 import './why.css';
 
 const Why = lazyPart('The explanation', async () => (await import('./why.tsx')).Why);
@@ -28,7 +29,7 @@ const Why = lazyPart('The explanation', async () => (await import('./why.tsx')).
 /** The state of the cluster. */
 export function Headline() {
   const { hide } = useEmphasis();
-  const [title, detail, isBroken] = useThrottledSelector(
+  const [title, detail = '', isBroken, runningTime] = useThrottledSelector(
     (playground) => Object.values(headlineOf(playground, hide)).join('\n'),
     WORD_INTERVAL_MS,
     selectTurn,
@@ -39,11 +40,26 @@ export function Headline() {
   );
   return (
     <>
-      <h2 data-broken={isBroken === 'true' ? '' : undefined}>{title}</h2>
+      <h2 data-broken={isBroken === 'true' ? '' : undefined}>
+        <Translatable>{title}</Translatable>
+      </h2>
       <p>
         {isPast && !isPrepared && <span className="past-mark">Past</span>}
-        {detail}
+        <Detail text={detail} runningTime={runningTime} />
       </p>
+    </>
+  );
+}
+
+/** A translator would start again whenever the time changes, so it gets only the words around it. */
+function Detail({ text, runningTime }: { readonly text: string; readonly runningTime: string | undefined }) {
+  if (runningTime === undefined) return text !== '' && <Translatable>{text}</Translatable>;
+  const [before, after] = text.split(runningTime);
+  return (
+    <>
+      <Translatable>{before}</Translatable>
+      {runningTime}
+      <Translatable>{after}</Translatable>
     </>
   );
 }
@@ -100,7 +116,7 @@ export function Caption({ canOpenRuns = false }: CaptionProps) {
     <Popover.Root open={asked !== undefined} onOpenChange={(isOpen) => (isOpen ? ask() : close())}>
       <p ref={line} data-room={asked?.takesRoom === true ? asked.side : undefined}>
         <span aria-live="polite" aria-atomic="true">
-          {markWords(caption.text)}
+          <Translatable>{markWords(caption.text)}</Translatable>
         </span>{' '}
         <Popover.Trigger asChild>
           <Button look="link">Why?</Button>

@@ -11,6 +11,7 @@ import type { Turn } from '../../../core/timeline/causes/turns.ts';
 import { tellStep } from '../../../play/narration/moment/step-news.ts';
 import { findOwnTermWait } from '../../../play/account/own-term-wait.ts';
 import { DecisionLink } from '../decision/decision-link.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 
 interface WhyProps {
   readonly caption: CaptionText;
@@ -70,12 +71,12 @@ export function Why({ caption, moment, onDone }: WhyProps) {
   );
   return (
     <>
-      <h2>{text}</h2>
-      {reasons.length + departures.length === 0 && <p>No rule of Raft decides this.</p>}
+      <Translatable as="h2">{text}</Translatable>
+      {reasons.length + departures.length === 0 && <Translatable as="p">No rule of Raft decides this.</Translatable>}
       {[...reasons, ...departures].map((reason) => (
-        <p key={reason}>
+        <Translatable as="p" key={reason}>
           <ExplainedText text={reason} />
-        </p>
+        </Translatable>
       ))}
       <p className="why-decision">{link(turns.filter(Boolean).at(-1))}</p>
       {departures.length > 0 && (
@@ -91,7 +92,7 @@ export function Why({ caption, moment, onDone }: WhyProps) {
           <ol>
             {evidence.map((line, place) => (
               <li key={line}>
-                {line} {link(turns[place])}
+                <Translatable>{line}</Translatable> {link(turns[place])}
               </li>
             ))}
           </ol>

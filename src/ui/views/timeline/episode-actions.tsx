@@ -6,6 +6,7 @@ import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks
 import { Button } from '../../widgets/button.tsx';
 import { stretchOfEpisode } from './episode-stretch.ts';
 import type { RunEpisodes } from './run-episodes.ts';
+import { Translatable } from '../../widgets/translatable.tsx';
 
 /** About how long a replay at a fixed speed takes, in real microseconds. */
 const REPLAY_US = 5_000_000;
@@ -55,7 +56,7 @@ export function EpisodeActions({ run, episode, next, onEvents }: EpisodeActionsP
           Its events
         </Button>
       ) : (
-        <span className="note">Its events are no longer kept.</span>
+        <Translatable className="note">Its events are no longer kept.</Translatable>
       )}
     </div>
   );

@@ -1,12 +1,14 @@
 import { ChevronRight } from 'lucide-react';
 import { memo, type ReactNode, useEffect, useRef, useState } from 'react';
 import { pluralize } from '../../../core/base/text.ts';
+import { isBusy } from '../../../core/timeline/view/busy.ts';
 import type { Episode } from '../../../play/narration/episodes/episodes.ts';
 import { reportMoment } from '../../../play/narration/names/report-names.ts';
 import { usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { EpisodeActions } from './episode-actions.tsx';
 import { findPlace, type RunEpisodes, type ShownEpisodes } from './run-episodes.ts';
+import { Translatable } from '../../widgets/translatable.tsx';
 
 /** How many episodes are drawn on each side of the current one, and how many more on request. */
 const PAGE = 25;
@@ -59,10 +61,15 @@ export function EpisodeList({
       data-many={firstNumber + to > 100 ? '' : undefined}
     >
       {first === undefined && (
-        <p className="episodes-note">{run.reader.isBehind ? 'Reading the events…' : 'Nothing has happened yet.'}</p>
+        <Translatable as="p" className="episodes-note">
+          {run.reader.isBehind ? 'Reading the events…' : 'Nothing has happened yet.'}
+        </Translatable>
       )}
       {first !== undefined && first.firstIndex > 0 && from === 0 && (
-        <p className="episodes-note">{`The episodes before ${reportMoment(first.fromUs)} are not kept.`}</p>
+        <Translatable
+          as="p"
+          className="episodes-note"
+        >{`The episodes before ${reportMoment(first.fromUs)} are not kept.`}</Translatable>
       )}
       {offerMore(from, 'earlier episode')}
       <ol>
@@ -126,6 +133,9 @@ const EpisodeRow = memo(function EpisodeRow({
   const store = usePlaygroundStore();
   const { title, time, sentences } = run.reader.tell(episode, isOngoing);
   const isOpen = children !== false;
+  // Under a load the words count requests, and a translator would start again with each.
+  const isCounting = usePlayground(({ liveTimeline }) => isOngoing && isBusy(liveTimeline.view));
+  const Words = isCounting ? 'span' : Translatable;
   return (
     <li
       className="episode"
@@ -140,11 +150,15 @@ const EpisodeRow = memo(function EpisodeRow({
         aria-expanded={isOpen}
         onClick={() => (isOpen ? run.close() : run.open(episode, store.getState()))}
       >
-        <span className="episode-number">{number}</span> <span className="episode-title">{title}</span>{' '}
+        <span className="episode-number">{number}</span> <Words className="episode-title">{title}</Words>{' '}
         <span className="episode-time">{time}</span>
         <ChevronRight className="episode-arrow" size={16} aria-hidden="true" />
       </button>
-      {isOpen && sentences.length > 0 && <p className="episode-words">{sentences.join(' ')}</p>}
+      {isOpen && sentences.length > 0 && (
+        <p className="episode-words">
+          <Words>{sentences.join(' ')}</Words>
+        </p>
+      )}
       {children}
     </li>
   );

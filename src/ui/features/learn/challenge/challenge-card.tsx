@@ -14,6 +14,7 @@ import { HomeworkDialog } from './homework-dialog.tsx';
 import { openChallenge, watchSolution } from './open-challenge.ts';
 import { describeMoves } from './results.ts';
 import { useOpening } from './use-opening.ts';
+import { Translatable } from '../../../widgets/translatable.tsx';
 import './challenge-card.css';
 
 const LEFT_START = 'This run does not begin as the challenge does, so it does not count.';
@@ -85,7 +86,11 @@ function Card(props: CardProps) {
         win === undefined && <LessonText className="challenge-text" text={challenge.summary} />
       )}
       <div className="challenge-outcome" role="status">
-        {problem !== undefined && <p className="challenge-problem">{problem}</p>}
+        {problem !== undefined && (
+          <Translatable as="p" className="challenge-problem">
+            {problem}
+          </Translatable>
+        )}
         {win !== undefined && <Result {...props} damage={win.damage} />}
       </div>
       {isOver ? (
@@ -164,7 +169,7 @@ function Goal({ parts }: Pick<ChallengeVerdict, 'parts'>) {
         return (
           <li key={key} data-met={isMet ? '' : undefined}>
             <Icon role="img" aria-label={isMet ? 'Reached' : 'Not yet'} />
-            {text}
+            <Translatable>{text}</Translatable>
           </li>
         );
       })}
@@ -178,15 +183,21 @@ function Result({ session, verdict: { moves, parts }, damage }: SessionState & {
     <>
       <p className="challenge-solved">
         <Trophy size={20} aria-hidden="true" />
-        <strong>{`${solvedWords[session.origin]} ${describeMoves(moves)}.`}</strong>{' '}
-        {par !== undefined &&
-          session.origin === 'own' &&
-          (moves === par ? 'That is par.' : moves < par ? `That beats par ${par}.` : `Par is ${par}.`)}
+        <Translatable as="strong">{`${solvedWords[session.origin]} ${describeMoves(moves)}.`}</Translatable>{' '}
+        {par !== undefined && session.origin === 'own' && (
+          <Translatable>
+            {moves === par ? 'That is par.' : moves < par ? `That beats par ${par}.` : `Par is ${par}.`}
+          </Translatable>
+        )}
       </p>
       <Goal parts={parts} />
-      <p className="challenge-damage">{damage}</p>
+      <Translatable as="p" className="challenge-damage">
+        {damage}
+      </Translatable>
       {(limits.length > 0 || session.origin === 'link') && (
-        <p className="note">{limits.join(' ') || 'The task names no forbidden moves.'}</p>
+        <Translatable as="p" className="note">
+          {limits.join(' ') || 'The task names no forbidden moves.'}
+        </Translatable>
       )}
       {rule !== undefined && (
         <LessonText className="challenge-aside" text={rule}>

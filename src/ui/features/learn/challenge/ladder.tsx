@@ -4,6 +4,7 @@ import { ladder } from '../../../../learn/library.ts';
 import { openChallenge } from './open-challenge.ts';
 import { describeMoves, recallBestMoves } from './results.ts';
 import { useOpening } from './use-opening.ts';
+import { Translatable } from '../../../widgets/translatable.tsx';
 import './ladder.css';
 
 const challenges = ladder.map((file) => ({ ...file, challenge: parseChallenge(file.yaml) }));
@@ -22,8 +23,8 @@ export function Ladder() {
               <span className="ladder-number" data-solved={best === undefined ? undefined : ''} aria-hidden="true">
                 {best === undefined ? position + 1 : <Check size={16} strokeWidth={3} />}
               </span>
-              <strong>{title}</strong>
-              <span className="ladder-task">{summary}</span>
+              <Translatable as="strong">{title}</Translatable>
+              <Translatable className="ladder-task">{summary}</Translatable>
               <span className="ladder-result">
                 {best !== undefined && best <= par && <Star size={14} fill="currentColor" aria-hidden="true" />}
                 {best === undefined ? 'Not solved yet' : `Solved in ${describeMoves(best)}, par ${par}`}

@@ -6,6 +6,7 @@ import type { NodeId, Role } from '../../../../core/raft/types.ts';
 import { entryBrief } from '../../../../ui/views/logs/log-details.tsx';
 import type { PaperMessage } from '../../../../core/timeline/describe/message-fields.ts';
 import { termColor } from '../../../../core/timeline/view/term-hues.ts';
+import { Translatable } from '../../../widgets/translatable.tsx';
 import '../../../views/logs/inspection-marks.css';
 import '../../../views/logs/logs.css';
 import './question-sheet.css';
@@ -32,7 +33,7 @@ export function QuestionSheet({ question, isAnswered }: SheetProps): ReactNode {
       <div className="practice-party" style={styleOfTerm(question, before.nodes[node]?.term ?? 0)}>
         <Disc node={node} status={role} />
         <div className="practice-state">
-          <h3>{`You: ${role} in a cluster of ${clusterSize}`}</h3>
+          <Translatable as="h3">{`You: ${role} in a cluster of ${clusterSize}`}</Translatable>
           <Fields fields={variables} />
           <Log question={question} isAnswered={isAnswered} />
           {matchIndex !== undefined && (
@@ -49,11 +50,11 @@ export function QuestionSheet({ question, isAnswered }: SheetProps): ReactNode {
           <ArrowUp aria-hidden="true" />
           {answered !== undefined && (
             <div className="practice-earlier">
-              <h3>{`Earlier you sent ${from} ${answered.rpc}`}</h3>
+              <Translatable as="h3">{`Earlier you sent ${from} ${answered.rpc}`}</Translatable>
               <Fields fields={answered.fields} />
             </div>
           )}
-          <h3>{`${from} sends you ${answered === undefined ? '' : 'its '}${message.rpc}`}</h3>
+          <Translatable as="h3">{`${from} sends you ${answered === undefined ? '' : 'its '}${message.rpc}`}</Translatable>
           <Fields fields={message.fields} />
         </div>
       </div>

@@ -12,6 +12,7 @@ import type { Round } from './practice-address.ts';
 import { QuestionSheet } from './question-sheet.tsx';
 import { NOT_BEGUN, type RoundProgress } from './round-progress.ts';
 import { TopicLinks } from './topic-links.tsx';
+import { Translatable } from '../../../widgets/translatable.tsx';
 import './practice.css';
 
 interface RoundScreenProps {
@@ -98,9 +99,11 @@ export function RoundScreen({
     <section className="practice" aria-label="Practice">
       <div className="practice-head">
         <h2 key={place} ref={title} tabIndex={-1}>
-          {question
-            ? `You are ${question.sheet.node}`
-            : `${grades.filter((one) => one === 'right').length} of ${QUESTIONS_PER_SET} right`}
+          <Translatable>
+            {question
+              ? `You are ${question.sheet.node}`
+              : `${grades.filter((one) => one === 'right').length} of ${QUESTIONS_PER_SET} right`}
+          </Translatable>
         </h2>
         <p className="note">
           {capitalize(round.topic)}
@@ -128,8 +131,8 @@ export function RoundScreen({
               ))}
             </ol>
             <div className="practice-words">
-              <p>Choose one of your answers to see its question again.</p>
-              <h3>Other topics</h3>
+              <Translatable as="p">Choose one of your answers to see its question again.</Translatable>
+              <Translatable as="h3">Other topics</Translatable>
               <TopicLinks except={round.topic} />
             </div>
           </>
@@ -141,7 +144,10 @@ export function RoundScreen({
               <div aria-live="polite">
                 {given !== undefined && (
                   <div className="practice-decision">
-                    <p className="visually-hidden">{`${results[grade(question, given)].verdict} The answer is: ${question.choices[question.answer]?.words}.`}</p>
+                    <Translatable
+                      as="p"
+                      className="visually-hidden"
+                    >{`${results[grade(question, given)].verdict} The answer is: ${question.choices[question.answer]?.words}.`}</Translatable>
                     <DecisionSteps words={explainAnswer(question)} onShowHarm={onShowHarm} />
                   </div>
                 )}
@@ -182,7 +188,7 @@ function revealReason(box: Element): void {
 function Recap({ question, given }: Omit<ChoicesProps, 'onAnswer'>) {
   const { checks } = explainAnswer(question);
   return (
-    <span>
+    <Translatable>
       {given !== question.answer && (
         <>
           <small>{typeof given === 'number' ? `Your answer: ${question.choices[given]?.words}` : 'No answer'}</small>{' '}
@@ -190,7 +196,7 @@ function Recap({ question, given }: Omit<ChoicesProps, 'onAnswer'>) {
         </>
       )}
       {question.choices[question.answer]?.words} <small>{checks.find(({ isDeciding }) => isDeciding)?.text}</small>
-    </span>
+    </Translatable>
   );
 }
 
@@ -204,7 +210,7 @@ function Choices({ question, given, onAnswer }: ChoicesProps) {
   const isOpen = given === undefined;
   return (
     <fieldset className="practice-choices">
-      <legend>{question.sheet.prompt}</legend>
+      <Translatable as="legend">{question.sheet.prompt}</Translatable>
       {question.choices.map(({ words }, at) => {
         const result = !isOpen && (at === given || at === question.answer) ? grade(question, at) : undefined;
         return (
@@ -215,7 +221,7 @@ function Choices({ question, given, onAnswer }: ChoicesProps) {
             data-result={result}
             onClick={isOpen ? () => onAnswer(at) : undefined}
           >
-            {words}
+            <Translatable>{words}</Translatable>
             {result && <ResultIcon result={result} />}
           </button>
         );

@@ -3,6 +3,7 @@ import type { ReactNode } from 'react';
 import { capitalize } from '../../../../core/base/text.ts';
 import { type Topic, topics } from '../../../../learn/practice/question.ts';
 import { addressOfChapter } from '../../../state/places.ts';
+import { Translatable } from '../../../widgets/translatable.tsx';
 import './practice.css';
 
 const cards = {
@@ -22,8 +23,8 @@ export function TopicLinks({ except }: { readonly except?: Topic }): ReactNode {
             <li key={topic}>
               <a href={addressOfChapter(`practice-${topic}`)}>
                 <Icon size={24} aria-hidden="true" />
-                <strong>{capitalize(topic)}</strong>
-                <span className="note">{summary}</span>
+                <Translatable as="strong">{capitalize(topic)}</Translatable>
+                <Translatable className="note">{summary}</Translatable>
               </a>
             </li>
           );
@@ -37,7 +38,9 @@ export function MissingRound({ error }: { readonly error: string }): ReactNode {
   return (
     <div className="practice-missing">
       <h2>Practice</h2>
-      <p role="alert">{error}</p>
+      <p role="alert">
+        <Translatable>{error}</Translatable>
+      </p>
       <TopicLinks />
     </div>
   );
