@@ -10,6 +10,7 @@ import { createRoot } from 'react-dom/client';
 import type { AttachedCluster } from '../play/control/cluster-switcher.ts';
 import type { ClusterControl } from '../play/control/cluster-control.ts';
 import { ClusterError, TokenError } from '../play/control/cluster-error.ts';
+import { watchStyleSheets } from '../play/control/failed-styles.ts';
 import { hasRun } from '../play/control/clock-status.ts';
 import type { RunControl } from '../play/control/run-control.ts';
 import { REPORT_PAGE_MARK, WATCH_PAGE_MARK } from '../adapter/protocol/served-page-mark.ts';
@@ -38,6 +39,7 @@ if (root === null) throw new Error('The page has no #root element.');
 
 // Before anything else can read the address.
 takeTokenFromAddress();
+watchStyleSheets();
 startTheme();
 watchFocusOrigin();
 watchTouch();
@@ -50,7 +52,11 @@ if (isPractice(chapterInAddress())) PracticePage.load().catch(() => undefined);
 const isWatching = document.querySelector(`meta[name="${WATCH_PAGE_MARK}"]`) !== null;
 if (isWatching && location.hash === '') openPlace('build');
 
-const reactRoot = createRoot(root, { onUncaughtError: fail });
+const reactRoot = createRoot(root, {
+  onUncaughtError: fail,
+  // `PartBoundary` reports the error. The failed part may be the one that has Start over.
+  onCaughtError: () => isHostedPage() && offerStartOver(),
+});
 
 function fail(error: unknown): void {
   showFailure(error);

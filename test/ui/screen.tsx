@@ -1,5 +1,5 @@
 import type { ReactNode } from 'react';
-import { createRoot } from 'react-dom/client';
+import { createRoot, type RootOptions } from 'react-dom/client';
 import { vi } from 'vitest';
 import { createSimulatedCluster } from '../support/simulated-cluster.ts';
 import type { ClusterControl } from '../../src/play/control/cluster-control.ts';
@@ -51,7 +51,11 @@ class InitialResizeObserver {
 }
 
 /** `cluster` is the seed of a simulated cluster, or another cluster. */
-export async function drawScreen(part: ReactNode, cluster: number | ClusterControl = 7): Promise<TestScreen> {
+export async function drawScreen(
+  part: ReactNode,
+  cluster: number | ClusterControl = 7,
+  options?: RootOptions,
+): Promise<TestScreen> {
   Object.assign(globalThis, { ResizeObserver: InitialResizeObserver });
   for (const [name, value] of Object.entries({
     offsetWidth: WIDTH,
@@ -71,7 +75,7 @@ export async function drawScreen(part: ReactNode, cluster: number | ClusterContr
   );
   const container = document.createElement('div');
   document.body.append(container);
-  const root = createRoot(container);
+  const root = createRoot(container, options);
   await act(async () => root.render(<PlaygroundContext value={playground}>{part}</PlaygroundContext>));
 
   const frame = async (): Promise<void> => {

@@ -3,16 +3,18 @@ import { setPlayHidden } from '../../play/control/run/clock.ts';
 import { ChallengeEmphasis } from './challenge-emphasis.tsx';
 import { FilePicker, useFileDrop } from './file-input.tsx';
 import { Header } from './header.tsx';
-import { PlaygroundContext, usePlayground } from '../state/hooks.ts';
+import { PlaygroundContext, useActions, usePlayground, useShown } from '../state/hooks.ts';
 import { lazyPart } from '../state/lazy-part.tsx';
 import { FloatingNotices } from './floating-notices.tsx';
 import { PaletteOpener } from './palette-opener.tsx';
-import { isPractice, useChapter, useIsEditingLogs, usePlace } from '../state/places.ts';
+import { PartBoundary } from '../state/part-boundary.tsx';
+import { isPractice, openPlace, useChapter, useIsEditingLogs, usePlace } from '../state/places.ts';
 import { PlayPlace } from './play-place.tsx';
 import type { WiredPlayground } from '../state/playground.ts';
 import { dialogs, InvariantWatcher, LogEditor, placePages, PracticePage } from './registry.ts';
 import { RunGate, useHasRun } from './run-gate.tsx';
 import { useShortcuts } from '../state/shortcuts.ts';
+import { Button } from '../widgets/button.tsx';
 import './app.css';
 
 const Announcer = lazyPart('The text for screen readers', async () => (await import('./announcer.tsx')).Announcer);
@@ -20,7 +22,9 @@ const Announcer = lazyPart('The text for screen readers', async () => (await imp
 export function App({ playground }: { readonly playground: WiredPlayground }) {
   return (
     <PlaygroundContext value={playground}>
-      <Screen playground={playground} />
+      <PartBoundary name="Whitewater" hasBox>
+        <Screen playground={playground} />
+      </PartBoundary>
     </PlaygroundContext>
   );
 }
@@ -37,18 +41,22 @@ function Screen({ playground }: { readonly playground: WiredPlayground }) {
   useEffect(() => setPlayHidden(Page !== undefined), [Page]);
   return (
     <div className="app" {...drop.handlers}>
-      <Header />
+      <PartBoundary name="The header" hasBox failureTools={<HeaderTools />}>
+        <Header />
+      </PartBoundary>
       <FloatingNotices />
       <main>
         <Activity mode={Page === undefined ? 'visible' : 'hidden'}>
-          <RunGate>
-            <ChallengeEmphasis>
-              <PlayPlace playground={playground} />
-            </ChallengeEmphasis>
-            {isStageHidden && <Announcer />}
-          </RunGate>
+          <PartBoundary name="Play" hasBox>
+            <RunGate>
+              <ChallengeEmphasis>
+                <PlayPlace playground={playground} />
+              </ChallengeEmphasis>
+              {isStageHidden && <Announcer />}
+            </RunGate>
+          </PartBoundary>
         </Activity>
-        {Page && <Page showsLoadFailure />}
+        {Page && <Page showsLoadFailure failureTools={<ShareOfPlay />} />}
       </main>
       <InvariantWatcher isNeeded />
       <PaletteOpener />
@@ -62,4 +70,27 @@ function Screen({ playground }: { readonly playground: WiredPlayground }) {
       {drop.isOver && <div className="drop-hint">Drop to open</div>}
     </div>
   );
+}
+
+/** What a person still needs of a header that has failed. */
+function HeaderTools() {
+  const actions = useActions();
+  return (
+    <>
+      <Button onClick={() => actions.show('export')}>Share and export</Button>
+      <FloatingNotices place="header" />
+    </>
+  );
+}
+
+/** A place that has failed has nothing to share, so _Share and export_ leads to the run of Play. */
+function ShareOfPlay() {
+  const actions = useActions();
+  const share = (): void => {
+    openPlace('play');
+    actions.show('export');
+  };
+  useShown('share-page', share);
+  useShown('share-story', share);
+  return null;
 }

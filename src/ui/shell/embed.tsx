@@ -10,6 +10,7 @@ import { framePanels, nodePanel } from './panel-registry.ts';
 import { ClockBar, InvariantWatcher, loadStoryFrame } from './registry.ts';
 import { RunGate } from './run-gate.tsx';
 import { forScripts } from '../state/scripted-control.ts';
+import { PartBoundary } from '../state/part-boundary.tsx';
 import { placeInAddress } from '../state/places.ts';
 import { IconButton } from '../widgets/button.tsx';
 import { attachNodeTab } from '../state/inspection.ts';
@@ -49,7 +50,13 @@ export async function startEmbed(root: Root): Promise<void> {
   const linked = await decodeLink(location.hash);
   const { run, challenge }: Partial<LinkedRun> = linked === undefined || 'error' in linked ? {} : linked;
   if (challenge !== undefined || location.hash.startsWith(`#${STORY_PREFIX}`) || placeInAddress() === 'learn') {
-    root.render(<StrictMode>{await (await loadStoryFrame()).renderStoryFrame(challenge)}</StrictMode>);
+    root.render(
+      <StrictMode>
+        <PartBoundary name="The lesson" hasBox>
+          {await (await loadStoryFrame()).renderStoryFrame(challenge)}
+        </PartBoundary>
+      </StrictMode>,
+    );
     return;
   }
   const parts = parseFrameParts(new URLSearchParams(location.search).get('embed') ?? '');
@@ -74,7 +81,9 @@ export async function startEmbed(root: Root): Promise<void> {
   root.render(
     <StrictMode>
       <PlaygroundContext value={playground}>
-        <Embed parts={parts} onRestart={restart} />
+        <PartBoundary name="The cluster" hasBox>
+          <Embed parts={parts} onRestart={restart} />
+        </PartBoundary>
       </PlaygroundContext>
     </StrictMode>,
   );
@@ -112,7 +121,11 @@ function Embed({ parts, onRestart }: { readonly parts: readonly FramePart[]; rea
           <h1 className="visually-hidden">A Raft cluster in Whitewater</h1>
           {(stage !== undefined || panels.length > 0) && (
             <div className="embed-row">
-              {stage && <Stage prefersMap={stage.id === 'map'} />}
+              {stage && (
+                <PartBoundary name="The stage" hasBox>
+                  <Stage prefersMap={stage.id === 'map'} />
+                </PartBoundary>
+              )}
               {panels.length > 0 && (
                 <div className="embed-panels">
                   {panels.map((part) => (

@@ -12,7 +12,7 @@ export function showFailure(error: unknown): void {
 export function showSentence(text: string): void {
   const sentence = document.createElement('p');
   // index.html has the style.
-  sentence.className = 'start-message';
+  sentence.className = 'start-message translate';
   sentence.role = 'alert';
   sentence.textContent = text;
   document.body.replaceChildren(sentence);

@@ -1,6 +1,7 @@
 import { useEffect, useRef } from 'react';
 import { useActions, usePlayground } from '../state/hooks.ts';
 import type { NoticeCause } from '../state/notice.ts';
+import { PartBoundary } from '../state/part-boundary.tsx';
 import { usePlace } from '../state/places.ts';
 import { Notices } from '../views/notices.tsx';
 import { useNoticePlace } from './notice-place.ts';
@@ -8,12 +9,14 @@ import { useNoticePlace } from './notice-place.ts';
 /** These notices concern the whole page, or hold something that a person cannot get back. */
 const lastingCauses: ReadonlySet<NoticeCause['type']> = new Set(['page', 'unsaved', 'additions']);
 
-/** The notices that do not fit into the header. */
-export function FloatingNotices() {
+/** The notices that do not fit into the header, or those of a header that has failed. */
+export function FloatingNotices({ place = 'floating' }: { readonly place?: ReturnType<typeof useNoticePlace> }) {
   useEndWithPlace();
   return (
     <div className="floating-notices">
-      <Notices isShown={useNoticePlace() === 'floating'} />
+      <PartBoundary name="The notices" hasBox>
+        <Notices isShown={useNoticePlace() === place} />
+      </PartBoundary>
     </div>
   );
 }

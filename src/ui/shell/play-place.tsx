@@ -1,6 +1,7 @@
 import { Activity, type CSSProperties, useEffect, useMemo, useState } from 'react';
 import { PlaygroundContext, usePlayground } from '../state/hooks.ts';
 import { lazyPart } from '../state/lazy-part.tsx';
+import { PartBoundary } from '../state/part-boundary.tsx';
 import type { WiredPlayground } from '../state/playground.ts';
 import {
   ChallengeCard,
@@ -103,7 +104,9 @@ function WholeCluster({
       data-by-hand={isByHand ? '' : undefined}
       data-sheet={sheet && (sheet.isOpen ? 'open' : 'closed')}
     >
-      <StageArea />
+      <PartBoundary name="The stage" hasBox>
+        <StageArea />
+      </PartBoundary>
       <PlaygroundContext value={panels}>
         <div className="side">
           <Guide isHosted={isHosted} showsNode={showsNode} />

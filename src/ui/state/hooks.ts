@@ -1,4 +1,14 @@
-import { createContext, useCallback, useContext, useEffect, useEffectEvent, useRef, useSyncExternalStore } from 'react';
+import {
+  createContext,
+  useCallback,
+  useContext,
+  useEffect,
+  useEffectEvent,
+  useMemo,
+  useRef,
+  useState,
+  useSyncExternalStore,
+} from 'react';
 import { useStore } from 'zustand';
 import type { RunControl } from '../../play/control/run-control.ts';
 import type { Playground, PlaygroundActions, PlaygroundStore, ScreenRequest } from './store.ts';
@@ -49,8 +59,31 @@ export function useActions(): PlaygroundActions {
   return usePlaygroundContext().actions;
 }
 
+/** An error in a task that draws fails the component, as one in an effect does. The task would otherwise throw again in every frame. */
 export function useScheduler(): FrameScheduler {
-  return usePlaygroundContext().scheduler;
+  const { scheduler } = usePlaygroundContext();
+  const [failure, setFailure] = useState<{ readonly error: unknown }>();
+  if (failure !== undefined) throw failure.error;
+  return useMemo(
+    () => ({
+      wake: scheduler.wake,
+      add(phase, task) {
+        // A task that reads can outlive the component.
+        if (phase === 'read') return scheduler.add(phase, task);
+        const stop = scheduler.add(phase, (frameMs) => {
+          try {
+            return task(frameMs);
+          } catch (error) {
+            stop();
+            setFailure({ error });
+            return false;
+          }
+        });
+        return stop;
+      },
+    }),
+    [scheduler],
+  );
 }
 
 /** Calls back when another part of the screen makes that request. */

@@ -1,9 +1,10 @@
 import { type FunctionComponent, type ReactNode, useEffect, useEffectEvent, useReducer, useState } from 'react';
 import { leaderOf } from '../../core/timeline/view/selectors.ts';
-import { Button } from '../widgets/button.tsx';
+import { listFailedStyles, reloadFailedStyles } from '../../play/control/failed-styles.ts';
 import { yieldToEventLoop } from '../../play/control/run/engine.ts';
-import { useActions, usePlaygroundStore, useShown } from './hooks.ts';
+import { useActions, usePlaygroundStore } from './hooks.ts';
 import { describeLoadFailure } from './load-failure.ts';
+import { FailureBox, PartBoundary, RequestListener } from './part-boundary.tsx';
 import type { ScreenRequest } from './store.ts';
 
 interface LoadingProps {
@@ -11,12 +12,14 @@ interface LoadingProps {
   readonly load?: 'now' | 'later' | 'on-request';
   /** True while a person waits for the part: it loads at once, and a failure becomes a notice. */
   readonly isNeeded?: boolean;
-  /** Called after that notice. */
+  /** Called after that notice, and after the notice of an error in the part. It closes the part. */
   readonly onLoadFailed?: () => void;
   /** Drawn until the part is loaded, in the same size, so that nothing jumps. */
   readonly placeholder?: ReactNode;
-  /** Shows a load failure in place of the part, with a button to try again. */
+  /** Shows a load failure or an error in place of the part, with a button to try again. Otherwise an error becomes a notice. */
   readonly showsLoadFailure?: boolean;
+  /** Drawn with such an error. */
+  readonly failureTools?: ReactNode;
   /** Requests that the part answers. One that comes before the part is loaded waits for it. */
   readonly requests?: readonly ScreenRequest[];
 }
@@ -30,7 +33,7 @@ export interface LazyPart<Props = object> {
 
 /**
  * Makes a component from one that `fetchPart` imports. React's `lazy` never retries after a failure, but a network can
- * recover. `name` is the subject of the message about a failure.
+ * recover. `name` is the subject of the message about a failure. An error in the part stays within it.
  */
 export function lazyPart<Props extends object>(
   name: string,
@@ -38,16 +41,24 @@ export function lazyPart<Props extends object>(
 ): LazyPart<Props> {
   let Loaded: FunctionComponent<Props> | undefined;
   let loading: Promise<void> | undefined;
+  /** The style sheets that have failed during its attempts. */
+  const neededStyles: string[] = [];
+  const fetchStyled = async (): Promise<void> => {
+    const failedBefore = listFailedStyles();
+    try {
+      const component = await fetchPart();
+      await reloadFailedStyles(neededStyles);
+      Loaded = component;
+    } catch (error) {
+      neededStyles.push(...listFailedStyles().filter((href) => !failedBefore.includes(href)));
+      throw error;
+    }
+  };
   const load = (): Promise<void> => {
-    loading ??= fetchPart().then(
-      (component) => {
-        Loaded = component;
-      },
-      (error: unknown) => {
-        loading = undefined;
-        throw error;
-      },
-    );
+    loading ??= fetchStyled().catch((error: unknown) => {
+      loading = undefined;
+      throw error;
+    });
     return loading;
   };
 
@@ -83,20 +94,23 @@ export function lazyPart<Props extends object>(
         isCurrent = false;
       };
     }, [shouldLoad, isAwaited]);
-    useEffect(() => {
-      // The part listens by now.
-      if (isLoaded && request !== undefined) actions.show(request);
-    }, [isLoaded, request, actions]);
 
-    if (Loaded !== undefined) return <Loaded {...props} />;
-    if (hasFailed) {
+    if (Loaded !== undefined) {
       return (
-        <div className="load-failure" role="alert">
-          <p>{describeLoadFailure(name)}</p>
-          <Button onClick={() => setFailed(false)}>Try again</Button>
-        </div>
+        <PartBoundary
+          name={name}
+          hasBox={showsLoadFailure}
+          failureTools={props.failureTools}
+          isNeeded={isNeeded}
+          requests={props.requests}
+          firstRequest={request}
+          close={onLoadFailed}
+        >
+          <Loaded {...props} />
+        </PartBoundary>
       );
     }
+    if (hasFailed) return <FailureBox sentence={describeLoadFailure(name)} onRetry={() => setFailed(false)} />;
     return (
       <>
         {placeholder}
@@ -107,16 +121,6 @@ export function lazyPart<Props extends object>(
     );
   }
   return Object.assign(Part, { load });
-}
-
-interface RequestListenerProps {
-  readonly request: ScreenRequest;
-  readonly onRequest: (request: ScreenRequest) => void;
-}
-
-function RequestListener({ request, onRequest }: RequestListenerProps) {
-  useShown(request, () => onRequest(request));
-  return null;
 }
 
 /** Without a leader and without input, parts that can wait load after this much real time, in milliseconds. */

@@ -22,11 +22,11 @@ children.spawn = (file, args, options) => {
   throw new Error('There is no browser.');
 };`;
 
-/** Makes one load of the page fail while it draws. */
-const CRASH = `if (sessionStorage.crash) {
-  delete sessionStorage.crash;
-  document.createElementNS = () => { throw new Error('broken'); };
-}`;
+/** Makes one load of the page fail while it draws: each part that has an icon, or also the sentences about those failures. */
+const CRASH = `const fail = () => { throw new Error('broken'); };
+if (sessionStorage.crash === 'parts') document.createElementNS = fail;
+if (sessionStorage.crash === 'page') Element.prototype.setAttribute = fail;
+delete sessionStorage.crash;`;
 
 async function startHost(...flags: readonly string[]): Promise<RunningCommand> {
   const preload = join(room.folder, 'without-desktop.cjs');
@@ -70,7 +70,12 @@ it('the host keeps its page and Start over, and shows its secret only on request
     secrets.add(await readHostSecret());
   };
   await startOver();
-  await page.evaluate(() => sessionStorage.setItem('crash', 'yes'));
+  await page.evaluate(() => sessionStorage.setItem('crash', 'parts'));
+  await page.reload();
+  await page.getByText('The header could not be shown').waitFor();
+  await page.getByText('If the cluster’s page keeps failing').waitFor();
+  await startOver();
+  await page.evaluate(() => sessionStorage.setItem('crash', 'page'));
   await page.reload();
   await page.getByText('Whitewater stopped because of an error').waitFor();
   await startOver();

@@ -235,7 +235,7 @@ describe('A failed start shows a sentence', () => {
 
   it.each([
     ['creating the cluster', `crypto.getRandomValues = () => { throw new Error('boom'); };`],
-    ['rendering', `Document.prototype.createElementNS = () => { throw new Error('boom'); };`],
+    ['rendering', `Element.prototype.setAttribute = () => { throw new Error('boom'); };`],
   ])('if %s throws', async (_, initScript) => {
     const { page } = await openPage({ initScript });
     await page.getByRole('alert').getByText('Whitewater stopped because of an error (boom)').waitFor();
