@@ -79,7 +79,13 @@ export function RunsPanel() {
         </p>
       </div>
       {compared !== undefined && (
-        <CompareDialog runs={runs} compared={compared} choose={setCompared} close={() => setCompared(undefined)} />
+        <CompareDialog
+          runs={runs}
+          compared={compared}
+          choose={setCompared}
+          close={() => setCompared(undefined)}
+          onLoadFailed={() => setCompared(undefined)}
+        />
       )}
     </section>
   );

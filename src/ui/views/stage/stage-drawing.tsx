@@ -172,6 +172,7 @@ export function StageDrawing({ layout, zoom, mode, map, onArrange }: StageDrawin
           node={selected}
           layout={enlarged}
           onClose={closeToolbar}
+          onLoadFailed={() => closeToolbar(false)}
           onMore={mode === 'free' ? (at) => setMenu({ target: { type: 'node', node: selected }, at }) : undefined}
         />
       )}

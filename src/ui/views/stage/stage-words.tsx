@@ -139,7 +139,7 @@ export function Caption({ canOpenRuns = false }: CaptionProps) {
             onCloseAutoFocus={keepMovedFocus}
           >
             <IconButton className="why-close" icon={X} label="Close" onClick={close} />
-            <Why isNeeded caption={asked.caption} moment={asked.moment} onDone={close} />
+            <Why showsLoadFailure caption={asked.caption} moment={asked.moment} onDone={close} />
           </Popover.Content>
         </Popover.Portal>
       )}
