@@ -11,6 +11,7 @@ const MAX_CAUSES = 16;
 const FULL = new Set(['QuotaExceededError', 'ENOSPC', 'EDQUOT']);
 const BLOCKED = new Set(['LEVEL_LOCKED', 'SecurityError', 'NotAllowedError', 'EACCES', 'EPERM', 'EROFS']);
 const CORRUPT = new Set(['LEVEL_CORRUPTION', 'NotReadableError', 'DataError']);
+const CLOSED = new Set(['InvalidStateError']);
 const FOREIGN = new Set(['VersionError']);
 /** LevelDB's message for a table that was cut short. */
 const CUT_TABLE = /\.(?:ldb|sst): Invalid argument/;
@@ -32,8 +33,8 @@ export function toStorageError(node: NodeId, task: DiskTask, error: unknown): St
     return new StorageError('full', fullMessage(node), options);
   }
   if (has(BLOCKED)) {
-    const problem = `another process or tab uses it, or access is denied (${reason})`;
-    return new StorageError('blocked', `${node}'s disk is unavailable: ${problem}.`, {
+    const cause = `another process or tab uses it, or access is denied (${reason})`;
+    return new StorageError('blocked', `${node}'s disk is unavailable: ${cause}.`, {
       ...options,
       advice: `Free it, and start ${node} again.`,
     });
@@ -45,7 +46,10 @@ export function toStorageError(node: NodeId, task: DiskTask, error: unknown): St
     const message = `${node}'s disk was written by a newer version of Whitewater.`;
     return new StorageError('foreign', message, { ...options, advice: `Update Whitewater, and start ${node} again.` });
   }
-  return new StorageError('failed', `${node}'s disk could not ${task}: ${reason}.`, options);
+  const problem = has(CLOSED)
+    ? "the browser has closed it, as it does when the site's data is cleared. Reload the page"
+    : reason.replace(/\.$/, '');
+  return new StorageError('failed', `${node}'s disk could not ${task}: ${problem}.`, options);
 }
 
 /** The error for a corrupt disk. `problem` is a clause without a full stop. */

@@ -59,3 +59,14 @@ describe('toStorageError', () => {
     expect(toStorageError('n3', 'write', error).reason).toBe('failed');
   });
 });
+
+it('a database that the browser has closed advises a reload', () => {
+  const closed = new DOMException('The database connection is closing.', 'InvalidStateError');
+  expect(toStorageError('n3', 'write', closed).message).toBe(
+    "n3's disk could not write: the browser has closed it, as it does when the site's data is cleared. Reload the page.",
+  );
+});
+
+it('a reason that is a sentence ends with one full stop', () => {
+  expect(toStorageError('n3', 'read', new Error('It broke.')).message).toBe("n3's disk could not read: It broke.");
+});

@@ -139,7 +139,7 @@ export class RunList {
       const isFull = error instanceof Error && error.name === 'QuotaExceededError';
       const reason = isFull
         ? 'its storage is full. Delete saved runs, or save this one as a file'
-        : errorMessage(error);
+        : errorMessage(error).replace(/\.$/, '');
       throw new ClusterError(`The browser cannot save the run: ${reason}.`);
     }
   }
