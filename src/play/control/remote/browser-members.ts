@@ -55,10 +55,11 @@ export const browserMembers: MemberFactory = {
       name: node,
     });
     worker.addEventListener('message', ({ data }: MessageEvent<FromMember>) => onMessage(data));
-    worker.addEventListener('error', ({ message }) => {
+    worker.addEventListener('error', ({ message = '' }: Partial<ErrorEvent>) => {
       // Its node may still run, and would write to the database after the lock is released.
       worker.terminate();
-      onMessage({ type: 'failed', message: `${node} stopped: ${message}` });
+      const reason = message === '' ? 'its worker could not be loaded from the server of this page.' : message;
+      onMessage({ type: 'failed', message: `${node} stopped: ${reason}` });
     });
     return worker;
   },

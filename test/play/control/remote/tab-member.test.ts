@@ -28,7 +28,7 @@ class FakeWorker extends EventTarget {
     this.dispatchEvent(new MessageEvent('message', { data }));
   }
 
-  breakDown(message: string): void {
+  breakDown(message?: string): void {
     this.dispatchEvent(Object.assign(new Event('error'), { message }));
   }
 }
@@ -120,6 +120,10 @@ describe('a member in a tab', () => {
     await expect(refused).rejects.toThrow('Its disk is corrupt.');
     expect(browserMembers.remembered('c')).toBeUndefined();
     await (await start(reportStart)).stop();
+  });
+
+  it('whose worker cannot be loaded says so', async () => {
+    await expect(start((worker) => worker.breakDown())).rejects.toThrow('its worker could not be loaded');
   });
 
   it('whose worker fails reports that, and stop does not wait for the worker', async () => {
