@@ -231,6 +231,17 @@ describe('While a run is rebuilt', () => {
     expect(page.store.getState().panels).toEqual(['timeline']);
   });
 
+  it('a link shows a step back within the last moment of its run', async () => {
+    const page = await open();
+    await page.control.kill('n2');
+    await page.control.kill('n3');
+    const run = await page.control.run();
+    await page.control.load(run);
+    await page.actions.outOfSight(() => showLinked(page, { run, moment: { atUs: run.untilUs, back: 1 } }));
+    page.frame();
+    expect(page.store.getState().view.world.machines).toMatchObject({ n2: { status: 'down' }, n3: { status: 'up' } });
+  });
+
   it('input beyond the maximum is refused with a reason', async () => {
     const { actions } = await open();
     await actions.outOfSight(async () => {

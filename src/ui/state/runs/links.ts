@@ -44,7 +44,7 @@ export async function showLinked(
     }
   }
   const timeline = presentRunOf(control)?.timeline;
-  if (timeline === undefined || moment.atUs >= run.untilUs) return;
+  if (timeline === undefined || (moment.atUs >= run.untilUs && moment.back === undefined)) return;
   const cursor = timeline.indexAt(moment.atUs) - (moment.back ?? 0);
   if (!isShown()) return;
   if (cursor < timeline.first) actions.playback.goTo(moment.atUs);
