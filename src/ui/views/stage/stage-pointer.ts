@@ -79,13 +79,14 @@ export function useStagePointer({
   useEffect(() => () => clearTimeout(longPress.current), []);
 
   const take = (input: PointerInput): void => {
-    const { press: next, intent } = readPointer(press.current, input, surface);
+    const { press: next, intent, advice } = readPointer(press.current, input, surface);
     press.current = next;
     setDrag(next?.drag);
     if (next === undefined || next.drag !== undefined) clearTimeout(longPress.current);
     if ((intent ?? next?.drag) !== undefined) isHandled.current = true;
     if (intent?.type === 'select') onNode(intent.node);
     else if (intent !== undefined) onRelease(intent);
+    if (advice !== undefined) actions.advise(advice);
   };
   const cancel = (): void => take({ type: 'cancel' });
   useEscape(drag !== undefined, cancel);

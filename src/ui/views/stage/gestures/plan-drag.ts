@@ -50,9 +50,11 @@ function planStroke({ type, points }: Stroke, layout: StageLayout, world: World)
   if (nodes.length > 0 && nodes.length < world.nodes.length) {
     return nothing('These nodes are cut off already. Draw through a side to split it further.');
   }
+  if (type === 'line') return nothing('Nothing was cut. Draw the line between the nodes, or a loop around some.');
   return nothing(
-    type === 'line'
-      ? 'Nothing was cut. Draw the line between the nodes, or a loop around some.'
+    // A line that doubles back counts as a loop.
+    nodes.length === 0
+      ? 'Nothing was cut. Draw a line that does not turn back, or a loop around some nodes.'
       : 'Nothing was cut. Draw the loop around some of the nodes, but not all.',
   );
 }

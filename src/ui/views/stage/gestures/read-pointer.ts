@@ -55,6 +55,8 @@ export interface Press {
   readonly held: { readonly actor: string; readonly offset: Point } | undefined;
   readonly needsTool: boolean;
   readonly points: readonly Point[];
+  /** True once a carried node has been away from its place. */
+  readonly hasLeft?: boolean;
   /** Undefined while the press can still be a click. */
   readonly drag: Drag | undefined;
 }
@@ -65,6 +67,7 @@ export type Intent = Drag | { readonly type: 'select'; readonly node: NodeId };
 export interface Reading {
   readonly press: Press | undefined;
   readonly intent?: Intent;
+  readonly advice?: string;
 }
 
 /** A pointer that moves this far from its press is dragged, in pixels. A carried node that hardly moves is still selected. */
@@ -84,7 +87,10 @@ export function readPointer(press: Press | undefined, input: PointerInput, surfa
   const { drag } = moved;
   if (drag === undefined) return { press: undefined };
   const isClick = drag.type === 'carry' && surface.kind === 'ring' && isNearItsPlace(surface.layout, drag);
-  return { press: undefined, intent: isClick ? { type: 'select', node: drag.actor } : drag };
+  if (!isClick) return { press: undefined, intent: drag };
+  // A loop that starts on a node carries it away and back.
+  const advice = 'Nothing was cut. To draw a loop, start beside a node, not on it.';
+  return { press: undefined, intent: { type: 'select', node: drag.actor }, ...(moved.hasLeft === true && { advice }) };
 }
 
 /** Returns true if a carried node is within its own width of its place. */
@@ -125,9 +131,9 @@ function movePress(press: Press, to: Point, { kind, layout }: Surface): Press {
     return { ...press, points, drag: needsTool ? { type: 'needs-tool' } : { type: 'loop', points } };
   }
   const carry: Carry = { type: 'carry', actor: held.actor, at: { x: to.x + held.offset.x, y: to.y + held.offset.y } };
-  if (kind === 'map' || !needsTool) return { ...press, drag: carry };
+  const hasLeft = press.hasLeft === true || !isNearItsPlace(layout, carry);
+  if (kind === 'map' || !needsTool) return { ...press, hasLeft, drag: carry };
   // A finger that slips on a node still selects it.
-  const hasLeft = press.drag?.type === 'needs-tool' || !isNearItsPlace(layout, carry);
   const home = layout.places.get(held.actor) ?? from;
-  return { ...press, drag: hasLeft ? { type: 'needs-tool' } : { ...carry, at: home } };
+  return { ...press, hasLeft, drag: hasLeft ? { type: 'needs-tool' } : { ...carry, at: home } };
 }

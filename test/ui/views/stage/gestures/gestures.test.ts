@@ -13,6 +13,7 @@ import {
   splitAlong,
 } from '../../../../../src/ui/views/stage/gestures/stroke.ts';
 import { arcAround, FINGER, MOUSE, PEN, PHONE, shift, stageOf } from './drawn-stage.ts';
+import { readPointer } from '../../../../../src/ui/views/stage/gestures/read-pointer.ts';
 
 describe('A press', () => {
   const { placeOf, read, radius } = stageOf();
@@ -27,6 +28,17 @@ describe('A press', () => {
     expect(read([n2, shift(n2, 2 * radius)])).toEqual({ type: 'select', node: 'n2' });
     expect(read([n2, shift(n2, 300), shift(n2, 10)])).toEqual({ type: 'select', node: 'n2' });
     expect(read([n2, shift(n2, 2 * radius + 1)])).toMatchObject({ type: 'carry', actor: 'n2' });
+  });
+
+  it('that leads from a node back to it says where a loop starts', () => {
+    const surface = { layout: stageOf().layout, kind: 'ring', isCutting: false } as const;
+    const adviceAfter = (away: number): string | undefined => {
+      const down = readPointer(undefined, { type: 'down', pointer: MOUSE, at: n2 }, surface);
+      const moved = readPointer(down.press, { type: 'move', pointer: MOUSE, at: shift(n2, away) }, surface);
+      return readPointer(moved.press, { type: 'up', pointer: MOUSE, at: n2 }, surface).advice;
+    };
+    expect(adviceAfter(300)).toBe('Nothing was cut. To draw a loop, start beside a node, not on it.');
+    expect(adviceAfter(radius)).toBeUndefined();
   });
 
   it('carries a node only from its circle, and keeps its grip', () => {
@@ -174,10 +186,14 @@ describe('A stroke', () => {
   it('says what to try if it separates no nodes', () => {
     const all = arcAround({ x: 400, y: 200 }, 390);
     expect(layout.nodes.every((node) => encloses(all, node))).toBe(true);
-    for (const path of [all, arcAround({ x: 40, y: 40 }, 30)]) {
+    expect(plan(all)).toMatchObject({
+      advice: 'Nothing was cut. Draw the loop around some of the nodes, but not all.',
+    });
+    const start = between(placeOf('n1'), placeOf('n2'), 0.5);
+    for (const path of [[start, shift(start, 0, 150), shift(start, 2, 20)], arcAround({ x: 40, y: 40 }, 30)]) {
       expect(plan(path)).toEqual({
         type: 'nothing',
-        advice: 'Nothing was cut. Draw the loop around some of the nodes, but not all.',
+        advice: 'Nothing was cut. Draw a line that does not turn back, or a loop around some nodes.',
       });
     }
     expect(
