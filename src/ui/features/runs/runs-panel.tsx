@@ -261,8 +261,9 @@ function selectText(field: HTMLInputElement | null): void {
   field?.select();
 }
 
-const dateFormat = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'short' });
-const timeFormat = new Intl.DateTimeFormat(undefined, { timeStyle: 'short' });
+// The date is part of an English sentence.
+const dateFormat = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'short' });
+const timeFormat = new Intl.DateTimeFormat('en-GB', { timeStyle: 'short' });
 
 function shownDate(ms: number): string {
   const date = new Date(ms);
