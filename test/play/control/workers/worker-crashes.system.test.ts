@@ -451,3 +451,21 @@ it('a worker does not crash because the page stood still, as in a sleeping compu
   await played.advance(1_000);
   expect(played.crashes).toEqual([]);
 });
+
+it('an engine that is disposed of ends its spare worker too', async () => {
+  const databases: NodeDatabases = new Map();
+  const workers: ThreadWorker[] = [];
+  const createWorker = (id: string): Worker => {
+    const worker = new ThreadWorker(id, databases, {});
+    workers.push(worker);
+    return ThreadWorker.as(worker);
+  };
+  const config = { ...defaultRunConfig, nodes: 3 };
+  const engine = new WorkerEngine({ seed: 7, config, cluster: 'one', createWorker, hasSpareWorker: true });
+  await engine.start();
+  await engine.act({ type: 'kill', node: 'n2' });
+  await expect.poll(() => workers.length).toBe(4);
+  const terminate = vi.spyOn(workers[3] as ThreadWorker, 'terminate');
+  await engine.dispose();
+  expect(terminate).toHaveBeenCalled();
+});
