@@ -14,7 +14,7 @@ import { IncidentList } from './incident-list.tsx';
 import { openStoryFile } from './open-story.ts';
 import { OWN_STORY_ID, ownStoryStore } from './own-story.ts';
 import { TopicLinks } from './practice/topic-links.tsx';
-import { findNextChapter, readProgress } from './progress.ts';
+import { canSaveProgress, findNextChapter, readProgress } from './progress.ts';
 import { ScenePicture } from './scene-picture.tsx';
 import { SketchPicture } from './sketch.tsx';
 import { sketchOfStory } from './story-sketches.ts';
@@ -107,7 +107,9 @@ function NextUp({ chapter }: { readonly chapter: Chapter | undefined }) {
       </Button>
       {hasBegun && <progress aria-label="Finished chapters" value={done} max={chapters.length} />}
       <p className="note">
-        {hasBegun ? `${done} of ${chapters.length} chapters done` : 'For beginners. This browser saves your progress.'}
+        {hasBegun
+          ? `${done} of ${chapters.length} chapters done`
+          : `For beginners. This browser ${canSaveProgress() ? 'saves' : 'cannot save'} your progress.`}
       </p>
     </div>
   );

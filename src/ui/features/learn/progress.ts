@@ -58,6 +58,11 @@ export function saveProgress(chapter: BuiltInStory, { step, answers }: Bookmark)
   if (chapters.some(({ id }) => id === chapter.id)) remember('last-chapter', chapter.id);
 }
 
+/** False if the browser blocks its storage, or has no room left. Only a write can tell. */
+export function canSaveProgress(): boolean {
+  return remember('last-chapter', recall('last-chapter') ?? '');
+}
+
 /** The first unfinished chapter, from the one that was open last. Undefined if all are done. */
 export function findNextChapter(): Chapter | undefined {
   const last = chapters.find(({ id }) => id === recall('last-chapter'))?.number ?? 1;
