@@ -104,6 +104,7 @@ describe('the shell', () => {
   let client: HttpClient;
   let session: ShellSession;
   let typed: ShellSession;
+  let json: ShellSession;
   let output = '';
 
   async function run(
@@ -130,6 +131,7 @@ describe('the shell', () => {
     };
     session = await openSession(client, flags, terminal);
     typed = await openSession(client, flags, terminal, true);
+    json = await openSession(client, { ...flags, json: true }, terminal);
     await eventually('n1 leads', async () => {
       await run('transfer 1');
       return session.members().leader === 'n1' ? true : undefined;
@@ -139,8 +141,23 @@ describe('the shell', () => {
     vi.unstubAllEnvs();
     await session.close();
     await typed.close();
+    await json.close();
     client.close();
     await cluster.command.end();
+  });
+
+  it('names the character to type for ＝ and curly quotes, but not with --json', async () => {
+    expect(await run('x＝5', typed)).toMatchObject({
+      code: EXIT.no,
+      output: 'x＝5 is absent.\nTo write, type = instead of ＝.\n',
+    });
+    expect(await run('set c “two words”')).toMatchObject({
+      code: EXIT.invalid,
+      output: expect.stringContaining('spaces.\nTo quote, type " instead of “.\n') as string,
+    });
+    for (const line of ['get x＝5', 'set c “two words”']) {
+      expect((await run(line, json)).output).not.toContain('instead of');
+    }
   });
 
   it('refuses the commands that its help does not list', async () => {

@@ -31,6 +31,7 @@ import { EXIT, printResult, reportError, type Terminal } from '../../terminal/te
 import { keyPath, listKeys, readKey, writeKey } from '../kv-commands.ts';
 import { printStatus } from '../status-command.ts';
 import { formatHelp, helpRows, ownCommands } from './shell-help.ts';
+import { describeLookalikes } from '../../../play/control/commands/lookalikes.ts';
 
 interface ShellContext {
   readonly client: HttpClient;
@@ -60,14 +61,25 @@ export async function runLine(text: string, context: ShellContext): Promise<numb
     const parse = (line: string) => parseWithNote(line, nodesOf(members), members.leader ?? undefined);
     const ownVerbs = [...ownCommands.map(({ name }) => name), 'quit'];
     const parsed = context.isTyped ? parseTypedLine(text, parse, { ownVerbs }) : parse(text);
-    if ('error' in parsed) throw new CommandError(describeMisusedOwnCommand(bare) ?? parsed.error, EXIT.invalid);
+    if ('error' in parsed) {
+      reportError(terminal, flags, describeMisusedOwnCommand(bare) ?? parsed.error, EXIT.invalid);
+      noteLookalikes(text, context);
+      return EXIT.invalid;
+    }
     const note = parsed.note ?? describeCommentAfterValue(text);
     if (note !== undefined) terminal.note(`${note}\n`);
-    return await runCommand(parsed.command, context);
+    const code = await runCommand(parsed.command, context);
+    if (code === EXIT.no) noteLookalikes(text, context);
+    return code;
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
     return reportError(terminal, flags, error.message, error.code);
   }
+}
+
+function noteLookalikes(text: string, { terminal, flags }: ShellContext): void {
+  const hint = describeLookalikes(text);
+  if (hint !== undefined && flags.json !== true) terminal.note(`${hint}\n`);
 }
 
 function nodesOf({ members }: Members): readonly NodeId[] {

@@ -8,6 +8,7 @@ import type { Command } from './command.ts';
 import { describeCommentAfterValue, removeComment, unformatLines } from './line-text.ts';
 import type { ParsedLine } from './parse.ts';
 import { readPresent } from './read-present.ts';
+import { describeMiss } from './lookalikes.ts';
 
 const MAX_PASTED_LINES = 1_000;
 
@@ -45,13 +46,17 @@ export async function runLines(text: string, { control, parse, run }: LineRunner
   const isVirtual = clock.real === undefined;
   /** Undefined until something decides it. The clock then stays paused. */
   let shouldPlay: boolean | undefined = clock.playing || undefined;
-  const runOne = async (line: string): Promise<string> => {
+  /** The hint for the first line that will miss its key. */
+  let miss: string | undefined;
+  const runOne = async (line: string, number: number): Promise<string> => {
     if (isVirtual && readPresent(control).clock.playing) await control.pause();
     const { view } = readPresent(control);
     const parsed = parse(line, view);
     if ('error' in parsed) throw new ClusterError(parsed.error);
     const { command } = parsed;
     if (onlyAlone.has(command.type)) throw new ClusterError(`Type ${command.type} on its own.`);
+    const hint = describeMiss(line, command, view);
+    if (hint !== undefined) miss ??= `Line ${number}: ${hint}`;
     if (!isVirtual) return run(command);
     if (['play', 'pause', 'step'].includes(command.type)) shouldPlay = command.type === 'play';
     if (command.type === 'reset') {
@@ -65,7 +70,7 @@ export async function runLines(text: string, { control, parse, run }: LineRunner
   const notes: string[] = [];
   try {
     for (const { line, number } of lines) {
-      answer = await runOne(line).catch((error: unknown) => {
+      answer = await runOne(line, number).catch((error: unknown) => {
         throw new ClusterError(
           addNotes(`Stopped at line ${number}, “${truncate(removeComment(line))}”: ${errorMessage(error)}`, notes),
         );
@@ -76,7 +81,7 @@ export async function runLines(text: string, { control, parse, run }: LineRunner
   } finally {
     if (isVirtual && shouldPlay === true && readPresent(control).view.world.byHand !== true) await control.play();
   }
-  return addNotes(`Ran ${pluralize(lines.length, 'line')}. ${answer}`.trim(), notes);
+  return addNotes([`Ran ${pluralize(lines.length, 'line')}.`, answer, miss].filter(Boolean).join(' '), notes);
 }
 
 function addNotes(answer: string, notes: readonly string[]): string {

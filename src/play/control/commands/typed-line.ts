@@ -15,6 +15,7 @@ import { describeCommentAfterValue, removeComment } from './line-text.ts';
 import { parseLineInView, type ParsedLine } from './parse.ts';
 import { printCommand } from './print.ts';
 import type { Command } from './command.ts';
+import { describeLookalikes } from './lookalikes.ts';
 
 interface Prompt {
   /** The verbs that only this prompt has. */
@@ -144,6 +145,9 @@ export function parseBoxLine(
       ownVerbs: [],
       hasKey: (key) => Object.values(view.nodes).some(({ store }) => store.has(key)),
     });
-  const parsed = parseWith();
-  return 'command' in parsed || devices === undefined ? parsed : parseWith(devices);
+  const plain = parseWith();
+  const parsed = 'command' in plain || devices === undefined ? plain : parseWith(devices);
+  if ('command' in parsed) return parsed;
+  const hint = describeLookalikes(line);
+  return hint === undefined ? parsed : { error: `${parsed.error} ${hint}` };
 }

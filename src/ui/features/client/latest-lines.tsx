@@ -74,9 +74,11 @@ export function LatestLines({ answer, hint, hasGraph, hasCaption }: LatestLinesP
 }
 
 /** The line of a request says more than its answer, or than that of a delivery meanwhile. They are then only for screen readers. */
-function hasOwnLine({ tone, command, pendingId }: Answer): boolean {
+function hasOwnLine({ tone, command, pendingId, hasHint }: Answer): boolean {
   const isDelivery = command?.type === 'message' && command.change.type === 'deliver';
-  return tone === 'info' && (command?.type === 'operation' || (isDelivery && pendingId !== undefined));
+  return (
+    tone === 'info' && hasHint !== true && (command?.type === 'operation' || (isDelivery && pendingId !== undefined))
+  );
 }
 
 function LoadLine({ load, hasGraph }: { readonly load: Load; readonly hasGraph: boolean }) {

@@ -17,6 +17,7 @@ import { runOnPage } from '../../state/run-on-page.ts';
 import type { Playground } from '../../state/store.ts';
 import { wasOverwritten } from '../../../play/account/request.ts';
 import { errorMessage } from '../../../core/base/errors.ts';
+import { describeMiss } from '../../../play/control/commands/lookalikes.ts';
 
 /** The answer to a typed line. */
 export interface Answer {
@@ -24,6 +25,8 @@ export interface Answer {
   readonly text: string;
   /** Absent if the line is not a valid command. */
   readonly command?: Command;
+  /** True if the text ends with a hint, which the line of the request lacks. */
+  readonly hasHint?: boolean;
   /** The request that was under way when the line was typed. */
   readonly pendingId?: string | undefined;
   /** The last request of pasted lines. The screen can show it later than their answer. */
@@ -146,12 +149,15 @@ export function useCommands(onRun: (command: Command) => void, hasCaption: boole
       describeOptionInText(line) ??
       describeDeviceInText(line, parsed.command, devices);
     if (note !== undefined) actions.notify('info', note);
+    const hint = describeMiss(line, parsed.command, view);
     onRun(parsed.command);
     run(parsed.command, (next) => {
       // Without a stage, nothing else shows that an action was done.
       const text =
         next.text === '' && !hasCaption && next.command?.type !== 'operation' ? `Done: ${line.trim()}.` : next.text;
-      if (latest.current === mine && text !== '') setAnswer({ ...next, text, pendingId });
+      if (latest.current !== mine) return;
+      if (hint !== undefined) setAnswer({ ...next, text: `${text} ${hint}`.trim(), hasHint: true, pendingId });
+      else if (text !== '') setAnswer({ ...next, text, pendingId });
     });
     return true;
   };

@@ -10,6 +10,7 @@ import type { Definition } from './definitions.ts';
 import { namesTopic } from './search-terms.ts';
 import { findItems, type PaletteItem, paletteItems } from './palette-items.ts';
 import { useCloseOnBack } from '../../widgets/use-close-on-back.ts';
+import { describeLookalikes } from '../../../play/control/commands/lookalikes.ts';
 import './palette.css';
 
 interface CommandPaletteProps {
@@ -138,6 +139,8 @@ function Palette({ close, takeTyped }: PaletteProps) {
         aria-activedescendant={found.length === 0 ? undefined : `${list}-${position}`}
         placeholder="Find an action or a topic"
         autoComplete="off"
+        autoCapitalize="none"
+        autoCorrect="off"
         spellCheck={false}
         value={text}
         onChange={(event) => {
@@ -174,7 +177,9 @@ function Palette({ close, takeTyped }: PaletteProps) {
       </div>
       {found.length === 0 && term === undefined && (
         <p className="palette-none">
-          {isLoading ? 'Searching…' : 'Nothing was found. Try kill, x=5, split brain or figure 8.'}
+          {isLoading
+            ? 'Searching…'
+            : `Nothing was found. Try kill, x=5, split brain or figure 8. ${describeLookalikes(text) ?? ''}`.trim()}
         </p>
       )}
       {manual === 'failed' && <p className="palette-none">The manual could not be loaded, so it was not searched.</p>}

@@ -11,6 +11,7 @@ import { parseScenarioCommand, parseScenarioLine } from '../../../../src/learn/s
 import { defaultRunConfig as config } from '../../../../src/core/timeline/run/run.ts';
 import { initialView } from '../../../../src/core/timeline/view/fold.ts';
 import type { View } from '../../../../src/core/timeline/view/view.ts';
+import { describeMiss } from '../../../../src/play/control/commands/lookalikes.ts';
 
 const empty = initialView(config);
 const { nodes } = empty.world;
@@ -164,4 +165,39 @@ describe('The names of typed logs', () => {
       expect(parseBoxLine(line, empty, ['n2', '0', 'a', 'A', 'Leader'])).toEqual(parseBoxLine(line, empty));
     },
   );
+});
+
+describe('Characters that resemble a sign', () => {
+  const EQUALS = 'To write, type = instead of ＝.';
+  const QUOTE = 'To quote, type " instead of “.';
+
+  it('are text', () => {
+    expect(parseBoxLine('x＝5', empty)).toMatchObject({ command: { operation: { type: 'get', key: 'x＝5' } } });
+    expect(parseBoxLine('c=“a b”', empty)).toMatchObject({ command: { operation: { value: '“a b”' } } });
+  });
+
+  it.each([
+    ['set c “two words”', `Quote text that contains spaces. ${QUOTE}`],
+    ['x ＝ 5', EQUALS],
+    ['x＝“a b”', `${EQUALS} ${QUOTE}`],
+  ])('add a hint to the error of %s', (line, hint) => {
+    expect(parseBoxLine(line, empty)).toEqual({ error: expect.stringContaining(hint) as string });
+  });
+
+  it.each(['x=it’s on 9', 'x=a＝b on 9', 'get "x＝5" on 9', 'kill 9 # “a”'])('add none to that of %s', (line) => {
+    expect(parseBoxLine(line, empty)).toEqual({ error: 'There is no node “9”: the nodes are n1 to n5.' });
+  });
+
+  it.each([
+    ['x＝5', EQUALS],
+    ['get “x”', QUOTE],
+    ['cas x “1” 2', QUOTE],
+    ['y＝5', undefined],
+    ['cas x 1 “2”', undefined],
+    ['set x “1”', undefined],
+  ])('in the valid line %s give the hint %s', (line, hint) => {
+    const view = withKeys('x', 'y＝5');
+    const parsed = parseBoxLine(line, view);
+    expect('command' in parsed && describeMiss(line, parsed.command, view)).toBe(hint);
+  });
 });
