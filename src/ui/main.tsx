@@ -26,6 +26,7 @@ import { chapterInAddress, isEmbedded, isPractice, openPlace, placeInAddress, st
 import { startPresenting } from './state/presenting.ts';
 import { guardDoubleClicks } from './widgets/double-click.ts';
 import { watchFocusOrigin } from './widgets/focus-origin.ts';
+import { guardInputMethod } from './widgets/keyboard.ts';
 import { watchTouch } from './widgets/touch-mark.ts';
 import { forScripts } from './state/scripted-control.ts';
 import { restoreSpeed, storeSpeed } from './state/stored-speed.ts';
@@ -41,6 +42,7 @@ if (root === null) throw new Error('The page has no #root element.');
 takeTokenFromAddress();
 watchStyleSheets();
 startTheme();
+guardInputMethod();
 watchFocusOrigin();
 watchTouch();
 watchInput();

@@ -11,8 +11,10 @@ import { chooseTheme, startTheme, themeChoices, themeStore } from '../widgets/th
 import { addCopyButton } from './copy-button.ts';
 import { createElement, findElement } from './elements.ts';
 import { startSearch } from './search-dialog.ts';
+import { guardInputMethod } from '../widgets/keyboard.ts';
 
 startTheme();
+guardInputMethod();
 // The playground is in another tab.
 addEventListener('storage', () => {
   const stored = themeChoices.find(({ value }) => value === recall('theme'));

@@ -1,5 +1,6 @@
 import { createElement, findElement } from './elements.ts';
 import { createSearch, type Hit, type Search, titleOf } from './search-index.ts';
+import { shortcutKeyOf } from '../widgets/keyboard.ts';
 
 async function loadSearch(root: string): Promise<Search> {
   const response = await fetch(`${root}manual/passages.json`);
@@ -45,7 +46,7 @@ export function startSearch(root: string): void {
 
   findElement('button', '.open-search').addEventListener('click', open);
   addEventListener('keydown', (event) => {
-    if (dialog.open || event.key !== (event.ctrlKey || event.metaKey ? 'k' : '/')) return;
+    if (dialog.open || shortcutKeyOf(event) !== (event.ctrlKey || event.metaKey ? 'k' : '/')) return;
     event.preventDefault();
     open();
   });

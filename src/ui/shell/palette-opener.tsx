@@ -2,6 +2,7 @@ import { type RefObject, useCallback, useEffect, useRef, useState } from 'react'
 import { useShown } from '../state/hooks.ts';
 import { CommandPalette } from './registry.ts';
 import { useHasRun } from './run-gate.tsx';
+import { shortcutKeyOf } from '../widgets/keyboard.ts';
 
 /** The most characters that are kept until the palette is loaded. */
 const MAX_TYPED_AHEAD = 200;
@@ -20,7 +21,7 @@ export function PaletteOpener() {
   });
   useEffect(() => {
     const listen = (event: KeyboardEvent): void => {
-      if (!(event.ctrlKey || event.metaKey) || event.shiftKey || event.key.toLowerCase() !== 'k') return;
+      if (!(event.ctrlKey || event.metaKey) || event.shiftKey || shortcutKeyOf(event).toLowerCase() !== 'k') return;
       event.preventDefault();
       typed.current = '';
       setOpen((open) => !open);

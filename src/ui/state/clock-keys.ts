@@ -3,6 +3,7 @@ import { useActions } from './hooks.ts';
 import { isFocusByPointer } from '../widgets/focus-origin.ts';
 import { EMPTY_WRITE_BOX, TYPING } from './shortcuts.ts';
 import type { JumpKind } from './store.ts';
+import { shortcutKeyOf } from '../widgets/keyboard.ts';
 
 /** Elements that keep the space bar even after a click. The clock is out of sight behind a modal dialog. */
 const KEEPS_SPACE =
@@ -37,7 +38,7 @@ export function useClockKeys(togglePlaying: () => void): void {
     }
     const handlerOf = (event: KeyboardEvent): (() => void) | undefined => {
       if (event.ctrlKey || event.metaKey || event.altKey || event.defaultPrevented) return undefined;
-      const handler = handlers[event.key];
+      const handler = handlers[shortcutKeyOf(event)];
       const { target } = event;
       if (handler === undefined || !(target instanceof Element)) return handler;
       if (isSpaceForClock(event)) return handler;

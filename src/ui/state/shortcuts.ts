@@ -1,12 +1,15 @@
 import { useEffect } from 'react';
 import { useActions } from './hooks.ts';
 import { logsInAddress, placeInAddress } from './places.ts';
+import { shortcutKeyOf } from '../widgets/keyboard.ts';
 
-export function historyKeyOf({ ctrlKey, metaKey, shiftKey, altKey, key }: KeyboardEvent): 'undo' | 'redo' | undefined {
+export function historyKeyOf(event: KeyboardEvent): 'undo' | 'redo' | undefined {
+  const { ctrlKey, metaKey, shiftKey, altKey } = event;
   // AltGr counts as Ctrl and Alt, and Cmd-Y opens the browser's history.
   if (altKey) return undefined;
-  if (key.toLowerCase() === 'z' && (ctrlKey || metaKey)) return shiftKey ? 'redo' : 'undo';
-  return key.toLowerCase() === 'y' && ctrlKey && !shiftKey ? 'redo' : undefined;
+  const key = shortcutKeyOf(event).toLowerCase();
+  if (key === 'z' && (ctrlKey || metaKey)) return shiftKey ? 'redo' : 'undo';
+  return key === 'y' && ctrlKey && !shiftKey ? 'redo' : undefined;
 }
 
 /** Undoes with Ctrl/Cmd-Z, redoes with Shift or Ctrl-Y, and lists the keys with a question mark, except in a text field. */
@@ -15,7 +18,7 @@ export function useShortcuts(): void {
   useEffect(() => {
     const listen = (event: KeyboardEvent): void => {
       const historyKey = historyKeyOf(event);
-      if (historyKey === undefined && event.key !== '?') return;
+      if (historyKey === undefined && shortcutKeyOf(event) !== '?') return;
       const field = event.target instanceof Element ? event.target.closest(TYPING) : null;
       if (field !== null && (historyKey === undefined || !field.matches(EMPTY_WRITE_BOX))) return;
       event.preventDefault();

@@ -2,6 +2,7 @@ import { Maximize2, Minimize2 } from 'lucide-react';
 import { useEffect } from 'react';
 import { commandKey } from '../../state/shortcuts.ts';
 import { IconButton } from '../../widgets/button.tsx';
+import { shortcutKeyOf } from '../../widgets/keyboard.ts';
 
 interface MaximizeEditorButtonProps {
   readonly isMaximized: boolean;
@@ -16,7 +17,7 @@ export function MaximizeEditorButton({ isMaximized, onChange }: MaximizeEditorBu
       if (event.defaultPrevented || !(target instanceof Element) || target.closest('[role=dialog]')) return;
       // In the code, Escape frees the Tab key.
       if (key === 'Escape' && !target.closest('.build-code')) onChange(false);
-      if (!(ctrlKey || metaKey) || !shiftKey || altKey || key.toLowerCase() !== 'f') return;
+      if (!(ctrlKey || metaKey) || !shiftKey || altKey || shortcutKeyOf(event).toLowerCase() !== 'f') return;
       event.preventDefault();
       onChange(!isMaximized);
     };

@@ -132,7 +132,6 @@ function nameButton(line: string, playground: Playground): 'Write' | 'Read' | 'R
 
 /** Returns false if the browser should handle the key. */
 function handleKey(event: KeyboardEvent<HTMLElement>, editing: LineEditing): boolean {
-  if (event.nativeEvent.isComposing) return false;
   const { line, suggestions, chosen, past } = editing;
   const [first, second] = suggestions;
   switch (event.key) {

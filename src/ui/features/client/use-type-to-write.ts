@@ -3,6 +3,7 @@ import { jumpKinds } from '../../state/clock-keys.ts';
 import { isNodeKey } from '../../views/stage/use-node-keys.ts';
 import { TYPING } from '../../state/shortcuts.ts';
 import { isFocusByPointer } from '../../widgets/focus-origin.ts';
+import { shortcutKeyOf } from '../../widgets/keyboard.ts';
 
 /** The characters with which a key or a command starts. */
 const STARTS_LINE = /^[\p{L}\p{N}_/"']$/u;
@@ -22,11 +23,14 @@ export function useTypeToWrite(input: RefObject<HTMLInputElement | null>): void 
 }
 
 /** A node and the playhead have letters of their own, but not after a click: `key=1` must not kill a node. */
-function isTaken({ key, target }: KeyboardEvent): boolean {
+function isTaken(event: KeyboardEvent): boolean {
+  const { target } = event;
+  const key = shortcutKeyOf(event);
   if (!(target instanceof Element)) return false;
   if (target.closest(`${TYPING}, [role="listbox"][data-state]`) !== null) return true;
   if (target.closest('[role="slider"]') !== null) {
-    return key === '0' || (!isFocusByPointer() && jumpKinds.some((kind) => kind.key === key.toUpperCase()));
+    const isShortcut = /^[-=.,]$/.test(key) || jumpKinds.some((kind) => kind.key === key.toUpperCase());
+    return key === '0' || (!isFocusByPointer() && isShortcut);
   }
   return !isFocusByPointer() && target.closest('.stage [data-node]') !== null && isNodeKey(key);
 }

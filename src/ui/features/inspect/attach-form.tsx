@@ -47,6 +47,7 @@ export function AttachForm() {
           className="field-input"
           required
           spellCheck={false}
+          autoCapitalize="none"
           autoComplete="off"
           value={address}
           onChange={({ target }) => setAddress(target.value)}

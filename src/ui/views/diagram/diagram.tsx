@@ -17,6 +17,7 @@ import { secondsOf } from '../../../core/base/text.ts';
 import { useBoxSize } from '../../widgets/use-box-size.ts';
 import './diagram.css';
 import { spacingOf, toSpaced, toVirtual } from '../../../core/timeline/view/spacing.ts';
+import { shortcutKeyOf } from '../../widgets/keyboard.ts';
 
 /** Moments are virtual microseconds. */
 interface DiagramProps {
@@ -253,16 +254,12 @@ function pressKey(event: KeyboardEvent, props: DiagramProps, drawing: DiagramCan
   event.preventDefault();
 }
 
-function windowAfterKey(
-  { key, shiftKey }: KeyboardEvent,
-  shown: TimeWindow,
-  atUs: number,
-  endUs: number,
-): TimeWindow | undefined {
+function windowAfterKey(event: KeyboardEvent, shown: TimeWindow, atUs: number, endUs: number): TimeWindow | undefined {
+  const key = shortcutKeyOf(event);
   const lengthUs = shown.toUs - shown.fromUs;
   if (key === '+' || key === '=') return zoomAround(shown, 2 / 3, atUs, endUs);
   if (key === '-') return zoomAround(shown, 3 / 2, atUs, endUs);
   if (key === '0') return wholeRun(endUs);
-  if (!shiftKey || (key !== 'ArrowLeft' && key !== 'ArrowRight')) return undefined;
+  if (!event.shiftKey || (key !== 'ArrowLeft' && key !== 'ArrowRight')) return undefined;
   return panWindow(shown, (key === 'ArrowLeft' ? -lengthUs : lengthUs) / 5, endUs);
 }

@@ -16,6 +16,7 @@ import { useMedia } from '../../widgets/use-media.ts';
 import { useInspection } from '../../state/inspection.ts';
 import { useReviveAll } from '../actions/use-revive-all.ts';
 import { messageActions } from '../actions/message-actions.ts';
+import { shortcutKeyOf } from '../../widgets/keyboard.ts';
 
 /** The target of a menu and its place, in CSS pixels of the window. */
 export interface MenuRequest {
@@ -74,7 +75,7 @@ function chooseByKey(event: KeyboardEvent<HTMLElement>): void {
   const menu = event.target instanceof Element ? event.target.closest('[role=menu]') : null;
   if (menu === null || event.ctrlKey || event.metaKey || event.altKey) return;
   const keys = menu.querySelectorAll('[role=menuitem]:not([data-disabled]) > kbd');
-  const chosen = [...keys].find(({ textContent }) => textContent.toLowerCase() === event.key.toLowerCase());
+  const chosen = [...keys].find(({ textContent }) => textContent.toLowerCase() === shortcutKeyOf(event).toLowerCase());
   if (!(chosen?.parentElement instanceof HTMLElement)) return;
   event.preventDefault();
   chosen.parentElement.click();

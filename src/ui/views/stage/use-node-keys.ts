@@ -2,6 +2,7 @@ import type { KeyboardEvent } from 'react';
 import type { NodeId } from '../../../core/raft/types.ts';
 import { useActions, usePlaygroundStore } from '../../state/hooks.ts';
 import { isFocusByPointer } from '../../widgets/focus-origin.ts';
+import { shortcutKeyOf } from '../../widgets/keyboard.ts';
 
 /** The keys of the items in a node's menu. */
 export const NODE_KEYS: ReadonlySet<string> = new Set(['K', 'R', 'P', 'T', 'L', 'I', 'H', 'S']);
@@ -40,7 +41,7 @@ export function useNodeKeys(
     const { nodes } = store.getState().view.world;
     const step = { ArrowRight: 1, ArrowDown: 1, ArrowLeft: -1, ArrowUp: -1 }[event.key];
     const next = step === undefined ? undefined : nodes[(nodes.indexOf(node) + step + nodes.length) % nodes.length];
-    const key = event.key.toUpperCase();
+    const key = shortcutKeyOf(event).toUpperCase();
     if (next !== undefined) {
       setTabStop(next);
       focusNode(event.currentTarget, next);
