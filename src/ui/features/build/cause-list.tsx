@@ -1,6 +1,7 @@
 import { useStore } from 'zustand';
 import { capitalize, pluralize } from '../../../core/base/text.ts';
 import { groupByCause } from '../../../exam/core/report/causes.ts';
+import { Translatable } from '../../widgets/translatable.tsx';
 import type { BuildSession } from './build-session.ts';
 import { aimedAt } from './exam-state.ts';
 import { marks } from './marks.ts';
@@ -29,11 +30,11 @@ export function CauseList({ session, current }: CauseListProps) {
             <button type="button" aria-current={shown === current} onClick={() => session.pickCause(shown)}>
               <Icon size={17} aria-hidden="true" />
               <span>
-                <b>{exam.checks.find((check) => check.id === shown)?.title}</b>{' '}
-                <span className="note">
+                <Translatable as="b">{exam.checks.find((check) => check.id === shown)?.title}</Translatable>{' '}
+                <Translatable className="note">
                   {capitalize(kind)}
                   {otherIds.length > 0 && `, in ${pluralize(ids.length, 'check')}`}
-                </span>
+                </Translatable>
               </span>
             </button>
           </li>

@@ -4,6 +4,7 @@ import { useStore } from 'zustand';
 import type { Check } from '../../../exam/core/checks.ts';
 import type { Status } from '../../../exam/core/report/conclusion.ts';
 import { type Stage, stages } from '../../../exam/core/subject.ts';
+import { Translatable } from '../../widgets/translatable.tsx';
 import type { BuildSession } from './build-session.ts';
 import { type ExamState, runCountOf } from './exam-state.ts';
 import { markOf, marks } from './marks.ts';
@@ -34,7 +35,7 @@ export function Checklist({ session, current }: ChecklistProps) {
             <h3>
               <button type="button" aria-expanded={isOpen} onClick={() => setToggled({ ...toggled, [stage]: !isOpen })}>
                 <ChevronRight size={16} aria-hidden="true" />
-                <span>{stages[stage].title}</span> <StageCount exam={exam} checks={own} />
+                <Translatable>{stages[stage].title}</Translatable> <StageCount exam={exam} checks={own} />
               </button>
             </h3>
             {isOpen && (
@@ -51,13 +52,17 @@ export function Checklist({ session, current }: ChecklistProps) {
                         onClick={() => session.pick(check.id)}
                       >
                         <Icon size={17} role="img" aria-label={`${label}:`} />
-                        <span>
+                        <Translatable>
                           {check.title}
                           {mark === 'not-applicable' && <small aria-hidden="true">{label}</small>}
-                        </span>
+                        </Translatable>
                         <small>{check.scenario?.section.replace('Figure', 'Fig.')}</small>
                       </button>
-                      {check.id === opened && <p className="note">{hintOf(check).text}</p>}
+                      {check.id === opened && (
+                        <Translatable as="p" className="note">
+                          {hintOf(check).text}
+                        </Translatable>
+                      )}
                     </li>
                   );
                 })}

@@ -5,6 +5,7 @@ import { Button } from '../../widgets/button.tsx';
 import { copyWhenReady } from '../../widgets/clipboard.ts';
 import { download } from '../../widgets/download.ts';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 
 interface CodeShareDialogProps {
   readonly name: string;
@@ -30,7 +31,7 @@ export function CodeShareDialog({ name, getCode }: CodeShareDialogProps) {
 }
 
 function CodeButtons({ name, getCode }: { readonly name: string; readonly getCode: () => string }) {
-  const [status, setStatus] = useState(`Others can open it in Build, or run whitewater test ${name}.`);
+  const [status, setStatus] = useState<string>();
   const copy = async (): Promise<void> => {
     const isCopied = await copyWhenReady(Promise.resolve(getCode()));
     setStatus(isCopied ? 'Code copied.' : 'The browser refuses to copy. Save the file instead.');
@@ -44,7 +45,13 @@ function CodeButtons({ name, getCode }: { readonly name: string; readonly getCod
         Copy code
       </Button>
       <p className="note" role="status">
-        {status}
+        <Translatable>
+          {status ?? (
+            <>
+              Others can open it in Build, or run <span className="notranslate">whitewater test {name}</span>.
+            </>
+          )}
+        </Translatable>
       </p>
     </div>
   );

@@ -3,6 +3,7 @@ import { useState } from 'react';
 import { useStore } from 'zustand';
 import { useActions } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 import { drafts, hideNextMistake, replaceDraft, shownCode } from './drafts.ts';
 import { type EditorSession, startEditorSession } from './editor-session.ts';
 import { Editor, goToLine } from './editor.tsx';
@@ -30,7 +31,15 @@ export function EditorPage() {
     <Workbench
       session={session}
       name="raft.ts"
-      remark={isKept ? task : <strong role="alert">This browser does not keep your code. Save the file.</strong>}
+      remark={
+        isKept ? (
+          <Translatable>{task}</Translatable>
+        ) : (
+          <strong role="alert">
+            <Translatable>This browser does not keep your code. Save the file.</Translatable>
+          </strong>
+        )
+      }
       editor={{
         render: (tool) => <Editor session={session} tool={tool} />,
         getCode: () => shownCode(drafts.getState()),

@@ -6,6 +6,7 @@ import { examRules } from '../../../exam/core/rules/exam-rules.ts';
 import { Button } from '../../widgets/button.tsx';
 import { download } from '../../widgets/download.ts';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 
 const MAPPING_NAME = 'names.json';
 
@@ -20,10 +21,10 @@ export function GapButton({ gap, hasEditor }: { readonly gap: Gap; readonly hasE
         <div className="exam-gap">
           {mappingFile !== undefined && (
             <>
-              <p>
+              <Translatable as="p">
                 {hasEditor ? 'Use the names of the paper in your messages. Or complete' : 'Complete'} this file, and run{' '}
                 <code>whitewater test</code> with <code>--mapping {MAPPING_NAME}</code>.
-              </p>
+              </Translatable>
               <pre>{mappingFile}</pre>
               <Button icon={Download} onClick={() => download(MAPPING_NAME, 'application/json', [mappingFile])}>
                 Save {MAPPING_NAME}
@@ -32,10 +33,14 @@ export function GapButton({ gap, hasEditor }: { readonly gap: Gap; readonly hasE
           )}
           {rules.length > 0 && (
             <details>
-              <summary>{pluralize(rules.length, 'rule is', 'rules are')} not judged</summary>
+              <summary>
+                <Translatable>{pluralize(rules.length, 'rule is', 'rules are')} not judged</Translatable>
+              </summary>
               <ul className="note">
                 {rules.map((id) => (
-                  <li key={id}>{examRules[id].rule}</li>
+                  <Translatable key={id} as="li">
+                    {examRules[id].rule}
+                  </Translatable>
                 ))}
               </ul>
             </details>

@@ -18,6 +18,7 @@ import { useRunDiagram } from '../../views/diagram/run-diagram.ts';
 import { EventsPanel } from '../../views/events/events-panel.tsx';
 import { LogsPanel } from '../../views/logs/logs-panel.tsx';
 import { Button, IconButton } from '../../widgets/button.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 import type { Blame } from './build-session.ts';
 import { PictureStage } from './picture-stage.tsx';
 import type { OpenedPicture } from './use-picture.ts';
@@ -165,7 +166,7 @@ function PictureClock({
       />
       <strong>{secondsOf(shownUs)} s</strong>
       <span className="one-line note" title={words}>
-        {words !== undefined && !isAtEnd && `${place}. ${words}`}
+        {words !== undefined && !isAtEnd && <Translatable>{`${place}. ${words}`}</Translatable>}
       </span>
       <Button
         look="quiet"
@@ -183,7 +184,12 @@ function PictureClock({
 function Steps({ steps, isFailure }: { readonly steps: readonly FailureStep[]; readonly isFailure: boolean }) {
   const goTo = useGoTo();
   const done = usePlayground(({ shownUs }) => steps.filter(({ atUs }) => atUs <= shownUs).length);
-  if (steps.length === 0) return <p className="note">The nodes do nothing in this run.</p>;
+  if (steps.length === 0)
+    return (
+      <Translatable as="p" className="note">
+        The nodes do nothing in this run.
+      </Translatable>
+    );
   return (
     <ol aria-label="Steps">
       {[...steps.entries()].map(([place, { atUs, text }]) => (
@@ -193,7 +199,7 @@ function Steps({ steps, isFailure }: { readonly steps: readonly FailureStep[]; r
           data-broken={isFailure && place === steps.length - 1 ? '' : undefined}
         >
           <button type="button" aria-current={place === done - 1} onClick={() => goTo(atUs)}>
-            <b>{place + 1}</b> <span>{text}</span>
+            <b>{place + 1}</b> <Translatable>{text}</Translatable>
           </button>
         </li>
       ))}

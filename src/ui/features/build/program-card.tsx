@@ -3,6 +3,7 @@ import { usePlayground } from '../../state/hooks.ts';
 import { openPlace } from '../../state/places.ts';
 import { Button } from '../../widgets/button.tsx';
 import { GuideCard } from '../../widgets/guide-card.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 import './program-card.css';
 
 /** Says that the nodes on the stage run a person's program. */
@@ -17,7 +18,9 @@ export function ProgramCard() {
       aria-label="Your program"
       tools={<Button onClick={() => openPlace('build')}>Back to Build</Button>}
     >
-      <p className="note">Each node runs your program. Kill nodes, cut links and write keys. This run is not saved.</p>
+      <Translatable as="p" className="note">
+        Each node runs your program. Kill nodes, cut links and write keys. This run is not saved.
+      </Translatable>
     </GuideCard>
   );
 }

@@ -1,13 +1,15 @@
+import { Translatable } from '../../widgets/translatable.tsx';
+
 /** The things that the exam has inferred about the program. */
 export function SurveyNotes({ notes }: { readonly notes: readonly string[] }) {
   if (notes.length === 0) return null;
   return (
     <section className="survey-notes">
-      <h3>How the exam reads your code</h3>
+      <Translatable as="h3">How the exam reads your code</Translatable>
       {notes.map((note) => (
-        <p key={note} className="note">
+        <Translatable key={note} as="p" className="note">
           {note}
-        </p>
+        </Translatable>
       ))}
     </section>
   );

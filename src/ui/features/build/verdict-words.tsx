@@ -1,6 +1,7 @@
 import { capitalize } from '../../../core/base/text.ts';
 import { examRules, type ResultKind } from '../../../exam/core/rules/exam-rules.ts';
 import { hasPaperRule } from '../../../exam/core/rules/paper-rules.ts';
+import { Translatable } from '../../widgets/translatable.tsx';
 import { Source } from './source.tsx';
 import type { BuildVerdict } from './verdict.ts';
 
@@ -23,15 +24,18 @@ export function VerdictWords({ verdict, showsPlace, onCite }: VerdictWordsProps)
   const kind = rule && examRules[rule].kind;
   return (
     <div className="verdict-words" role="status" data-mark={verdict.kind}>
-      <h2 data-long={title.length > 56 ? '' : undefined}>{title}</h2>
+      <h2 data-long={title.length > 56 ? '' : undefined}>
+        {/* The title of a running exam counts the scenarios. */}
+        {verdict.kind === 'waiting' ? title : <Translatable>{title}</Translatable>}
+      </h2>
       <p>
         {kind && (
-          <strong className="verdict-kind" title={meanings[kind]}>
+          <Translatable as="strong" className="verdict-kind" title={meanings[kind]}>
             {capitalize(kind)}
-          </strong>
+          </Translatable>
         )}
         {kind && ' '}
-        {text}{' '}
+        <Translatable>{text}</Translatable>{' '}
         {hasPaperRule(rule) ? (
           <button type="button" className="build-source" onClick={onCite}>
             {source}
@@ -41,14 +45,14 @@ export function VerdictWords({ verdict, showsPlace, onCite }: VerdictWordsProps)
         )}
       </p>
       {stack && <pre className="verdict-stack">{stack.map((call) => `in ${call}`).join('\n')}</pre>}
-      <p className="note">
+      <Translatable as="p" className="note">
         {showsPlace && place !== undefined && (
           <>
             At <code>{place}</code>.{' '}
           </>
         )}
         {remark}
-      </p>
+      </Translatable>
     </div>
   );
 }

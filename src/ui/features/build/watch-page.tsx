@@ -2,6 +2,7 @@ import { useEffect, useState } from 'react';
 import { errorMessage } from '../../../core/base/errors.ts';
 import { connectWatchExaminer } from '../../../exam/browser/watch-examiner.ts';
 import { Button } from '../../widgets/button.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 import { BuildSession } from './build-session.ts';
 import { Workbench } from './workbench.tsx';
 
@@ -28,7 +29,7 @@ export function WatchPage() {
   if (typeof watched !== 'object') {
     return (
       <p className="load-failure" role="status">
-        {watched}
+        {watched !== undefined && <Translatable>{watched}</Translatable>}
       </p>
     );
   }
@@ -37,7 +38,11 @@ export function WatchPage() {
     <Workbench
       session={session}
       name={name}
-      remark={`${kind}. Runs again when you save.`}
+      remark={
+        <>
+          {kind}. <Translatable>Runs again when you save.</Translatable>
+        </>
+      }
       tools={<Button onClick={() => session.examiner.runAgain()}>Run again</Button>}
     />
   );

@@ -6,6 +6,7 @@ import { loadChunk } from '../../../play/control/load-chunk.ts';
 import type { Run } from '../../../core/timeline/run/run.ts';
 import { useActions, usePlaygroundStore } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 import type { BuildSession } from './build-session.ts';
 import { CodeShareDialog } from './code-share-dialog.tsx';
 import { GapButton } from './gap-button.tsx';
@@ -104,7 +105,9 @@ export function Workbench({ session, name, remark, editor, onGoToLine, tools }: 
             onContinue={isCurrent && traits ? (atUs) => play({ run: opened.picture.run, atUs }) : undefined}
           />
         ) : (
-          <p className="note">{isMaximized ? 'Your output appears here.' : 'Your nodes appear here.'}</p>
+          <Translatable as="p" className="note">
+            {isMaximized ? 'Your output appears here.' : 'Your nodes appear here.'}
+          </Translatable>
         )}
       </div>
       <CodeShareDialog name={name} getCode={editor?.getCode} />
