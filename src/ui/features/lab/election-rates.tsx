@@ -1,6 +1,7 @@
 import { scaleLog } from 'd3-scale';
 import { STALL_MODEL } from '../../../lab/needless-elections.ts';
 import type { Summary } from '../../../lab/summary.ts';
+import { Translatable } from '../../widgets/translatable.tsx';
 import { seriesColor } from './plot-frame.tsx';
 
 const rounded = (value: number): string => value.toLocaleString('en-US', { maximumSignificantDigits: 2 });
@@ -12,8 +13,10 @@ export function ElectionRates({ summaries }: { readonly summaries: readonly Summ
   const percentOf = scaleLog([Math.min(1, ...rates) / 2, Math.max(100, ...rates)], [0, 100]);
   return (
     <section className="lab-rates" aria-label="Needless elections">
-      <h3>How many needless elections are there in an hour?</h3>
-      <p className="note">{STALL_MODEL}</p>
+      <Translatable as="h3">How many needless elections are there in an hour?</Translatable>
+      <Translatable as="p" className="note">
+        {STALL_MODEL}
+      </Translatable>
       <dl>
         {rows.map(({ series, needless, withoutLeader }, place) => (
           <div key={series}>
@@ -36,9 +39,9 @@ export function ElectionRates({ summaries }: { readonly summaries: readonly Summ
           </div>
         ))}
       </dl>
-      <p className="note">
+      <Translatable as="p" className="note">
         The scale is logarithmic. Where none was seen, a hollow bar is the upper bound at 95 % confidence.
-      </p>
+      </Translatable>
     </section>
   );
 }

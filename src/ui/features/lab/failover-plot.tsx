@@ -4,6 +4,7 @@ import { formatFigure } from '../../../lab/answers/measurement.ts';
 import { type PublishedTime, publishedTimesOf } from '../../../lab/figure-16.ts';
 import type { LabCase, LabSample } from '../../../lab/lab-case.ts';
 import type { Summary } from '../../../lab/summary.ts';
+import { Translatable } from '../../widgets/translatable.tsx';
 import { type Failovers, findCrashAt, shareAt, timeTicksOf } from './failover-geometry.ts';
 import {
   AXIS_HEIGHT,
@@ -129,7 +130,9 @@ export function FailoverPlot({ width, height, cases, summaries, samples, graphs,
       </svg>
       <figcaption>
         {pointed === undefined
-          ? hasCurves && 'Point at the plot for numbers. Click a line to watch a crash of that length.'
+          ? hasCurves && (
+              <Translatable>Point at the plot for numbers. Click a line to watch a crash of that length.</Translatable>
+            )
           : `Next leader within ${formatFigure(pointed.ms)} ms: ${pointedRows
               .map(({ summary }) => `${summary.series} ${Math.round(shareAt(summary, pointed.ms) * 100)} %`)
               .join(', ')}`}

@@ -26,6 +26,7 @@ import { takeMapRegions, useMapRegions } from './map-regions.ts';
 import { RegionResults } from './region-results.tsx';
 import { Results } from './results.tsx';
 import { replaceAddress } from '../../widgets/browser-history.ts';
+import { Translatable } from '../../widgets/translatable.tsx';
 import './lab.css';
 
 /** Counts the measurements that did not come from the form, so that the form starts anew with their settings. */
@@ -62,7 +63,11 @@ export function LabPage() {
           <LabShareDialog session={session} />
           <div className="lab-outcome">
             <p className="lab-outdated" role="status">
-              {isEdited && 'These results are for the earlier settings. Press Measure.'}
+              {isEdited && (
+                <Translatable>
+                  These results are for the earlier settings. Press <span className="notranslate">Measure</span>.
+                </Translatable>
+              )}
             </p>
             <div inert={isEdited}>
               <Outcome session={session} />
@@ -93,15 +98,15 @@ function Outcome({ session }: { readonly session: LabSession }) {
     <div className="lab-results">
       {problem !== undefined && (
         <p className="field-error" role="alert">
-          {problem}
+          <Translatable>{problem}</Translatable>
         </p>
       )}
       {findOwnError(name, settings) === undefined && (
         <>
           {findOwnWarnings(name, settings).map((warning) => (
-            <p key={warning} className="lab-warning">
+            <Translatable key={warning} as="p" className="lab-warning">
               {warning}
-            </p>
+            </Translatable>
           ))}
           {name === 'regions' ? <RegionResults settings={settings} /> : <Results session={session} />}
         </>

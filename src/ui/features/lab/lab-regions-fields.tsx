@@ -7,6 +7,7 @@ import { openPlace } from '../../state/places.ts';
 import { returnToOwnCluster } from '../../state/runs/own-cluster.ts';
 import { RegionsFields } from '../../views/regions/regions-fields.tsx';
 import { Button } from '../../widgets/button.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 import { useMapRegions } from './map-regions.ts';
 import { PlacementMap } from '../../views/map/placement-map.tsx';
 
@@ -47,7 +48,7 @@ export function LabRegionsFields({ value, onChange, isRequired }: LabRegionsFiel
       {value !== undefined && <PlacementMap regions={value} />}
       {(value ?? onMap) !== undefined && (
         <p className="lab-map-links note">
-          {isShared && <span>As on the map in Play.</span>}
+          {isShared && <Translatable>As on the map in Play.</Translatable>}
           {value !== undefined && (
             <Button look="link" onClick={() => showOnMap(value)}>
               {isShared ? 'Open the map' : 'Start this cluster on the map'}

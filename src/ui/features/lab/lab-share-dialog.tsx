@@ -16,6 +16,7 @@ import { useLatencyTable } from '../../views/regions/use-latency-table.ts';
 import { Button } from '../../widgets/button.tsx';
 import { download } from '../../widgets/download.ts';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 import { labLink } from './lab-address.ts';
 import { answerOfSession, type LabSession } from './lab-session.ts';
 
@@ -62,7 +63,9 @@ function LinkRow({ link }: { readonly link: string }) {
         </Button>
       </div>
       <p className="note" role="status">
-        {outcome ?? `It measures again with the same settings and seeds.${remarkOnLength(link)}`}
+        <Translatable>
+          {outcome ?? `It measures again with the same settings and seeds.${remarkOnLength(link)}`}
+        </Translatable>
       </p>
     </section>
   );
@@ -111,7 +114,7 @@ interface DataRowProps {
   readonly remark: string | undefined;
 }
 
-function DataRow({ name, table, answer, remark = 'The same table as whitewater lab prints.' }: DataRowProps) {
+function DataRow({ name, table, answer, remark }: DataRowProps) {
   const formats = [
     { label: 'Save CSV', ending: 'csv', type: 'text/csv', write: csvOf },
     {
@@ -136,7 +139,13 @@ function DataRow({ name, table, answer, remark = 'The same table as whitewater l
           </Button>
         ))}
       </div>
-      <p className="note">{remark}</p>
+      <Translatable as="p" className="note">
+        {remark ?? (
+          <>
+            The same table as <span className="notranslate">whitewater lab</span> prints.
+          </>
+        )}
+      </Translatable>
     </section>
   );
 }

@@ -1,5 +1,6 @@
 import { scaleLinear, scaleLog } from 'd3-scale';
 import type { Summary } from '../../../lab/summary.ts';
+import { Translatable } from '../../widgets/translatable.tsx';
 import { AXIS_HEIGHT, layOutLegend, LEFT, Legend, seriesColor, TOP, WIDE_PLOT_WIDTH } from './plot-frame.tsx';
 
 /** Keeps 0.5, 1, 2, 5, 10 and so on. */
@@ -106,7 +107,9 @@ export function LoadPlot({ width, height, summaries, xTitle, onOpen }: LoadPlotP
           );
         })}
       </svg>
-      <figcaption>Click a point to watch its cluster.</figcaption>
+      <figcaption>
+        <Translatable>Click a point to watch its cluster.</Translatable>
+      </figcaption>
     </figure>
   );
 }

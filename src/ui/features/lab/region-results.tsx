@@ -5,6 +5,7 @@ import type { LabSettings } from '../../../lab/lab-case.ts';
 import { regionsConfig } from '../../../lab/regions-config.ts';
 import { MeasuredLatency } from '../../views/regions/measured-latency.tsx';
 import { useMedia } from '../../widgets/use-media.ts';
+import { Translatable } from '../../widgets/translatable.tsx';
 
 /** The tables of the experiment "regions". */
 export function RegionResults({ settings }: { readonly settings: LabSettings }) {
@@ -12,7 +13,7 @@ export function RegionResults({ settings }: { readonly settings: LabSettings }) 
   const isWide = useMedia('(--above-narrow)');
   return (
     <section className="lab-results" aria-label="Results">
-      <h3>{experiments.regions.question}</h3>
+      <Translatable as="h3">{experiments.regions.question}</Translatable>
       {config !== undefined && <MeasuredLatency config={config} isWide={isWide} answer={answerRegions} />}
     </section>
   );

@@ -27,6 +27,7 @@ import { download } from '../../widgets/download.ts';
 import { createInk } from '../../widgets/ink.ts';
 import { framePicture, savePicture } from '../../widgets/picture.ts';
 import { standaloneMarkup } from '../../widgets/standalone-svg.ts';
+import { Translatable } from '../../widgets/translatable.tsx';
 import { ElectionRates } from './election-rates.tsx';
 import { answerOfSession, type LabSession, progressOf } from './lab-session.ts';
 import { takeMapRegions } from './map-regions.ts';
@@ -76,6 +77,8 @@ export function Results({ session }: { readonly session: LabSession }) {
   };
   const table = tableOf(summaries, experiment.xTitle);
   const gain = explainGain(summaries);
+  // The figures change with each sample, so a translated sentence would flicker.
+  const offerWhenEnded = (text: string): ReactNode => (isRunning ? text : <Translatable>{text}</Translatable>);
   const save = (format: 'svg' | 'png'): void => {
     const svg = plot.current?.querySelector('svg');
     if (svg === null || svg === undefined || plot.current === null) return;
@@ -94,7 +97,7 @@ export function Results({ session }: { readonly session: LabSession }) {
   return (
     <section className="lab-results" aria-label="Results">
       <div className="lab-head">
-        <h3>{experiment.question}</h3>
+        <Translatable as="h3">{experiment.question}</Translatable>
         <div className="lab-save">
           <Button look="quiet" icon={Download} aria-label="Save PNG" onClick={() => save('png')}>
             PNG
@@ -112,15 +115,19 @@ export function Results({ session }: { readonly session: LabSession }) {
           </Button>
         </div>
       </div>
-      <p className="lab-answer">{answer}</p>
-      <p className="note lab-conditions">{conditions}</p>
+      <p className="lab-answer">{offerWhenEnded(answer)}</p>
+      <Translatable as="p" className="note lab-conditions">
+        {conditions}
+      </Translatable>
       <progress
         value={isRunning ? progressOf(session) : 1}
         aria-label="Measuring"
         className={isRunning ? undefined : 'done'}
       />
       <p className="visually-hidden" role="status">
-        {isRunning ? `Measuring: ${experiment.title}.` : `The measurement has ended. ${answer}`}
+        <Translatable>
+          {isRunning ? `Measuring: ${experiment.title}.` : `The measurement has ended. ${answer}`}
+        </Translatable>
       </p>
       <div ref={plot} className="lab-drawing">
         {cases[0]?.type === 'failover' ? (
@@ -147,16 +154,22 @@ export function Results({ session }: { readonly session: LabSession }) {
           />
         )}
       </div>
-      {experiment.remark !== undefined && <p className="note">{experiment.remark}</p>}
-      {gain !== undefined && <p className="note">{gain}</p>}
-      {comparison !== undefined && <p className="note">{comparison}</p>}
+      {experiment.remark !== undefined && (
+        <Translatable as="p" className="note">
+          {experiment.remark}
+        </Translatable>
+      )}
+      {gain !== undefined && <p className="note">{offerWhenEnded(gain)}</p>}
+      {comparison !== undefined && <p className="note">{offerWhenEnded(comparison)}</p>}
       <ResultTable
         table={figuresOf(summaries, experiment.xTitle)}
         summaries={summaries}
         samples={samples}
         onOpen={open}
       />
-      <p className="note">{explainDashes(summaries, settings.nodes)}</p>
+      <Translatable as="p" className="note">
+        {explainDashes(summaries, settings.nodes)}
+      </Translatable>
       {hasStalls(summaries) && <ElectionRates summaries={summaries} />}
     </section>
   );
