@@ -1,5 +1,6 @@
 import { CircleCheck, CircleHelp, OctagonAlert, TriangleAlert } from 'lucide-react';
 import type { Explained } from '../../../inspect/report/explain.ts';
+import { Translatable } from '../../widgets/translatable.tsx';
 import { LaterSteps, StepView } from './steps.tsx';
 import './answer.css';
 
@@ -21,7 +22,7 @@ export function AnswerSection({ head, rows }: Section) {
       <dl>
         {rows.map(({ kind, label, statements }) => (
           <div key={kind} data-kind={kind}>
-            <dt>{label}</dt>
+            <Translatable as="dt">{label}</Translatable>
             <dd>
               {statements.map((statement) => (
                 <StatementView key={JSON.stringify(statement)} {...statement} />
@@ -39,25 +40,25 @@ function Head({ health, healthLabel, label, basis, headline, rest }: NonNullable
   return (
     <div className="diagnosis-head">
       <p className="diagnosis-health" data-health={health}>
-        <strong>
+        <Translatable as="strong">
           <Icon size={16} aria-hidden="true" />
           {healthLabel}
-        </strong>
+        </Translatable>
         <span>
-          {label} <Basis basis={basis} />
+          <Translatable>{label}</Translatable> <Basis basis={basis} />
         </span>
       </p>
-      <h4>{headline}</h4>
-      {rest !== '' && <p>{rest}</p>}
+      <Translatable as="h4">{headline}</Translatable>
+      {rest !== '' && <Translatable as="p">{rest}</Translatable>}
     </div>
   );
 }
 
 function Basis({ basis }: { readonly basis: keyof typeof meanings }) {
   return (
-    <span className="diagnosis-basis" data-basis={basis} title={meanings[basis]}>
+    <Translatable className="diagnosis-basis" data-basis={basis} title={meanings[basis]}>
       {basis}
-    </span>
+    </Translatable>
   );
 }
 
@@ -68,7 +69,7 @@ function StatementView({ text, step, laterSteps, basis, lines = [] }: Statement)
       {laterSteps !== undefined && <LaterSteps steps={laterSteps} />}
       {text !== undefined && (
         <p>
-          {basis !== undefined && <Basis basis={basis} />} {text}
+          {basis !== undefined && <Basis basis={basis} />} <Translatable>{text}</Translatable>
         </p>
       )}
       {lines.length > 0 && (

@@ -5,6 +5,7 @@ import { useActions, usePlaygroundStore, useShown } from '../../state/hooks.ts';
 import { holdsUnsavedData } from '../../state/notice.ts';
 import { openPlace } from '../../state/places.ts';
 import { Button } from '../../widgets/button.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 import { errorMessage } from '../../../core/base/errors.ts';
 
 /** Asks for the address of a real cluster, attaches to it, and shows it in Play. */
@@ -69,7 +70,7 @@ export function AttachForm() {
         {isAttaching ? 'Attaching…' : 'Attach'}
       </Button>
       <p className="field-error" role="alert">
-        {problem}
+        {problem !== undefined && <Translatable>{problem}</Translatable>}
       </p>
     </form>
   );

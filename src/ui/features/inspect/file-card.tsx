@@ -6,6 +6,7 @@ import { openFile } from '../../state/runs/files.ts';
 import { Button } from '../../widgets/button.tsx';
 import { GuideCard } from '../../widgets/guide-card.tsx';
 import { type Choice, Select } from '../../widgets/select.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 import './cards.css';
 
 /** Says what the opened file is, and what it calls the nodes. */
@@ -25,10 +26,10 @@ export function FileCard() {
       tools={isReported && <Button onClick={() => show('inspect')}>What happened?</Button>}
     >
       {(!isReported || file.remark !== undefined) && (
-        <p className="note">
+        <Translatable as="p" className="note">
           {isReported || `This is ${file.format}. It can be looked at, but not changed. `}
           {file.remark}
-        </p>
+        </Translatable>
       )}
       {names.length > 0 && (
         <dl aria-label="Names of the nodes in the file">

@@ -5,6 +5,7 @@ import { openPlace } from '../../state/places.ts';
 import { openSample, sampleTraces } from '../../state/runs/files.ts';
 import { Button } from '../../widgets/button.tsx';
 import { Page, PageSection } from '../../widgets/page-layout.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 import { AttachForm } from './attach-form.tsx';
 import { FolderButton } from './folder-button.tsx';
 import { PasteBoxes } from './paste-boxes.tsx';
@@ -30,14 +31,16 @@ export function InspectPage() {
         <PageSection title="Open files" lead="They are read on this machine, and not sent anywhere.">
           <DropZone />
           <dl className="inspect-list">
-            <dt>Runs and traces</dt>
-            <dd>Whitewater’s own files, a trace of any Raft implementation, or a ShiViz log.</dd>
-            <dt>Broken clusters</dt>
-            <dd>
+            <Translatable as="dt">Runs and traces</Translatable>
+            <Translatable as="dd">
+              Whitewater’s own files, a trace of any Raft implementation, or a ShiViz log.
+            </Translatable>
+            <Translatable as="dt">Broken clusters</Translatable>
+            <Translatable as="dd">
               Logs and data folders of etcd, Consul, Nomad, Vault, OVN, Incus, NATS or RabbitMQ, and logs of Kafka or
               ClickHouse Keeper. The report says who led when, and which member to recover from.
-            </dd>
-            <dt>Sample traces</dt>
+            </Translatable>
+            <Translatable as="dt">Sample traces</Translatable>
             <dd>
               <Samples />
             </dd>
@@ -46,11 +49,11 @@ export function InspectPage() {
         <PageSection title="Attach to a real cluster" lead="Your own cluster pauses until you detach.">
           <AttachForm />
           <dl className="inspect-list inspect-commands">
-            <dt>With Whitewater installed, start a cluster of three processes</dt>
+            <Translatable as="dt">With Whitewater installed, start a cluster of three processes</Translatable>
             <dd>
               <code>whitewater cluster --nodes 3</code>
             </dd>
-            <dt>For etcd, run this on your machine and paste an address that it prints</dt>
+            <Translatable as="dt">For etcd, run this on your machine and paste an address that it prints</Translatable>
             <dd>
               <code>whitewater attach --etcd https://HOST:2379</code>
             </dd>
@@ -68,7 +71,7 @@ function DropZone() {
   return (
     <div className="inspect-drop">
       <FileUp size={32} strokeWidth={1.5} aria-hidden="true" />
-      <p>Drop files or folders on this page</p>
+      <Translatable as="p">Drop files or folders on this page</Translatable>
       <div className="inspect-choose">
         <Button look={hasReport ? undefined : 'primary'} onClick={() => actions.show('open-run')}>
           Choose files…

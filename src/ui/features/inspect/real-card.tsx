@@ -6,6 +6,7 @@ import { Button } from '../../widgets/button.tsx';
 import { GuideCard } from '../../widgets/guide-card.tsx';
 import { pluralize } from '../../../core/base/text.ts';
 import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
+import { Translatable } from '../../widgets/translatable.tsx';
 import { measuredRoundTrips } from '../../../play/control/measured-round-trips.ts';
 import { findWorldWarnings } from '../../../core/timeline/timing/timing-warnings.ts';
 import { presentConfiguration } from '../../../core/timeline/view/membership.ts';
@@ -53,10 +54,14 @@ export function RealCard() {
         </p>
       ) : (
         <p className="field-error" role="status">
-          No node can be reached. This page keeps trying.
+          <Translatable>No node can be reached. This page keeps trying.</Translatable>
         </p>
       )}
-      {warning !== undefined && <p className="timing-warning">{warning}</p>}
+      {warning !== undefined && (
+        <Translatable as="p" className="timing-warning">
+          {warning}
+        </Translatable>
+      )}
     </GuideCard>
   );
 }
@@ -83,7 +88,9 @@ function Details({ real }: { readonly real: RealTime }) {
         >
           <div>
             <h2>Real cluster</h2>
-            <p className="lead">Processes in real time, shown 0.1 s late. Pause stops only the view.</p>
+            <Translatable as="p" className="lead">
+              Processes in real time, shown 0.1 s late. Pause stops only the view.
+            </Translatable>
           </div>
           <table>
             {!isForeign && (
@@ -105,7 +112,11 @@ function Details({ real }: { readonly real: RealTime }) {
               ))}
             </tbody>
           </table>
-          {tlsReason !== undefined && <p className="note">{tlsReason}</p>}
+          {tlsReason !== undefined && (
+            <Translatable as="p" className="note">
+              {tlsReason}
+            </Translatable>
+          )}
           {real.hosted === undefined && <Membership real={real} />}
         </Popover.Content>
       </Popover.Portal>
@@ -123,10 +134,17 @@ function Membership({ real }: { readonly real: RealTime }) {
       </div>
     );
   }
-  if (reason !== undefined) return <p className="note">{reason}</p>;
+  if (reason !== undefined)
+    return (
+      <Translatable as="p" className="note">
+        {reason}
+      </Translatable>
+    );
   return (
     <div className="guide-buttons" role="group" aria-label="Join with this tab">
-      <p className="note">This tab can run a node of the cluster.</p>
+      <Translatable as="p" className="note">
+        This tab can run a node of the cluster.
+      </Translatable>
       {[false, true].map((voter) => (
         <Button key={String(voter)} onClick={() => attempt(() => clusters.join(voter))}>
           {voter ? 'Join as a voter' : 'Join as a learner'}

@@ -8,6 +8,7 @@ import { Checkbox } from '../../widgets/checkbox.tsx';
 import { download } from '../../widgets/download.ts';
 import { PageSection } from '../../widgets/page-layout.tsx';
 import { Select } from '../../widgets/select.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 import { AnswerSection } from './answer.tsx';
 import { drawGroup } from './open-files.ts';
 import { reportStore } from './report-store.ts';
@@ -95,14 +96,14 @@ export function Report() {
 function Details({ text: details }: { readonly text: string }) {
   return (
     <div className="report-details">
-      <h4>Details</h4>
+      <Translatable as="h4">Details</Translatable>
       <div>
         {[...details.matchAll(LINE)].map(({ index, 1: indent = '', 2: text = '', 3: more }) => {
-          const Line = indent === '' && (more !== undefined || text.endsWith(':')) ? 'strong' : 'span';
+          const tag = indent === '' && (more !== undefined || text.endsWith(':')) ? 'strong' : 'span';
           return (
-            <Line key={index} style={{ paddingLeft: `${indent.length * 0.5}em` }}>
+            <Translatable key={index} as={tag} style={{ paddingLeft: `${indent.length * 0.5}em` }}>
               {text}
-            </Line>
+            </Translatable>
           );
         })}
       </div>

@@ -4,6 +4,7 @@ import { pluralize } from '../../../core/base/text.ts';
 import type { Explained } from '../../../inspect/report/explain.ts';
 import { useActions } from '../../state/hooks.ts';
 import { IconButton } from '../../widgets/button.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 import './steps.css';
 
 type Step = NonNullable<Explained['answer'][number]['rows'][number]['statements'][number]['step']>;
@@ -18,7 +19,7 @@ export function LaterSteps({ steps }: { readonly steps: readonly Step[] }) {
       <summary>
         <ChevronRight size={16} aria-hidden="true" />
         {pluralize(steps.length, 'more step')}
-        {destructive > 0 && <span> {destructive} can destroy data</span>}
+        {destructive > 0 && <Translatable> {destructive} can destroy data</Translatable>}
       </summary>
       <ol start={steps[0]?.number}>
         {steps.map((step) => (
@@ -36,11 +37,11 @@ export function StepView({ risk, riskLabel, text, parts }: Step) {
   return (
     <div className="advice" data-risk={risk}>
       <p>
-        <span className="advice-risk">
+        <Translatable className="advice-risk">
           <Icon size={13} aria-hidden="true" />
           {riskLabel}
-        </span>{' '}
-        {text}
+        </Translatable>{' '}
+        <Translatable>{text}</Translatable>
       </p>
       {parts.map((part) => (
         <Part key={part.label ?? ''} {...part} />
@@ -53,9 +54,9 @@ function Part({ label, text, commands = [], manual }: Step['parts'][number]) {
   return (
     <div className="advice-part">
       {label !== undefined && (
-        <p>
+        <Translatable as="p">
           <strong>{label}:</strong> {text}
-        </p>
+        </Translatable>
       )}
       {[...commands.entries()].map(([place, command]) => (
         <Command key={place} command={command} />
