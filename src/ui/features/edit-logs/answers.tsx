@@ -5,6 +5,7 @@ import type { EntryPlace } from '../../../learn/typed-logs/typed-logs.ts';
 import { noTermHues, termColor } from '../../../core/timeline/view/term-hues.ts';
 import { Button } from '../../widgets/button.tsx';
 import { Select } from '../../widgets/select.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 import { isSameEntry, listUnsafe, termAt } from './marks.ts';
 import type { Analyzed } from './use-analysis.ts';
 import type { AnswerRuns } from './use-answer-runs.ts';
@@ -50,7 +51,11 @@ export function Answers({
           )
         }
       />
-      {isImpossible && sizeHint !== undefined && <p className="note">{sizeHint}</p>}
+      {isImpossible && sizeHint !== undefined && (
+        <Translatable as="p" className="note">
+          {sizeHint}
+        </Translatable>
+      )}
       {winners && <Section answer={winners} />}
       {safe && (
         <Section answer={{ ...safe, sentences: sentences ?? safe.sentences }}>
@@ -80,7 +85,9 @@ export function Answers({
         </Section>
       )}
       {!winners && possibility.type === 'possible' && (
-        <p className="note">Who can win and which entries are safe depends on the unknown logs.</p>
+        <Translatable as="p" className="note">
+          Who can win and which entries are safe depends on the unknown logs.
+        </Translatable>
       )}
     </>
   );
@@ -105,16 +112,18 @@ function Section({
   return (
     <section>
       <div className="editor-question">
-        <h3>{question}</h3>
-        <p className="editor-verdict" data-broken={isBroken ? '' : undefined}>
+        <Translatable as="h3">{question}</Translatable>
+        <Translatable as="p" className="editor-verdict" data-broken={isBroken ? '' : undefined}>
           {title}
-        </p>
+        </Translatable>
         {action}
       </div>
       {lines.length > 0 && <HistoryLines lines={lines} />}
       <div className="editor-sentences">
         {sentences.map((sentence) => (
-          <p key={sentence}>{sentence}</p>
+          <Translatable key={sentence} as="p">
+            {sentence}
+          </Translatable>
         ))}
       </div>
       {children}
@@ -136,7 +145,7 @@ function HistoryLines({ lines }: { readonly lines: readonly HistoryLine[] }) {
             <span className="editor-term" style={{ background: termColor(term, noTermHues) }}>
               term {term}
             </span>
-            <span>{text}</span>
+            <Translatable>{text}</Translatable>
           </li>
         ))}
       </ol>

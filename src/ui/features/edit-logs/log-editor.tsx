@@ -10,6 +10,7 @@ import { useIsPhone } from '../../state/phone.ts';
 import { openPlace, useTypedLogs } from '../../state/places.ts';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import { Checkbox } from '../../widgets/checkbox.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 import { Answers } from './answers.tsx';
 import { originOf } from './editor-opener.ts';
 import { addNode } from './edits.ts';
@@ -67,10 +68,10 @@ export function LogEditor() {
     <div className="log-editor">
       <div ref={board} className="editor-board">
         <h2 tabIndex={-1} data-broken={isImpossible ? '' : undefined}>
-          {headline}
+          <Translatable>{headline}</Translatable>
         </h2>
         <p className="editor-hint" role="status" data-broken={problem === undefined ? undefined : ''}>
-          {problem ?? caveat ?? (summarizeNotes(notes) || usage)}
+          <Translatable>{problem ?? caveat ?? (summarizeNotes(notes) || usage)}</Translatable>
         </p>
         <div className="editor-tools floating">
           <ExamplesMenu text={text} onChoose={change} />
@@ -124,20 +125,31 @@ export function LogEditor() {
             runs={runs}
           />
         )}
-        {failure !== undefined && <p data-broken="">{failure}</p>}
+        {failure !== undefined && (
+          <Translatable as="p" data-broken="">
+            {failure}
+          </Translatable>
+        )}
         <ReadingNotes notes={notes} />
-        <p className="note">{ASSUMPTIONS}</p>
+        <Translatable as="p" className="note">
+          {ASSUMPTIONS}
+        </Translatable>
       </section>
       <div role="status" className="editor-wait">
         {(isSearching || runs.pending !== undefined) && (
-          <p className="floating">{isSearching ? 'Searching for a history…' : 'Preparing the run…'}</p>
+          <Translatable as="p" className="floating">
+            {isSearching ? 'Searching for a history…' : 'Preparing the run…'}
+          </Translatable>
         )}
       </div>
       <p className="visually-hidden" role="status">
-        {!isSearching &&
-          [told?.possible, told?.winners, told?.safe]
-            .flatMap((one) => (one ? `${one.question} ${one.title}.` : []))
-            .join(' ')}
+        {!isSearching && (
+          <Translatable>
+            {[told?.possible, told?.winners, told?.safe]
+              .flatMap((one) => (one ? `${one.question} ${one.title}.` : []))
+              .join(' ')}
+          </Translatable>
+        )}
       </p>
       <LogsShareDialog text={text} />
     </div>

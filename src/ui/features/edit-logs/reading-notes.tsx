@@ -1,3 +1,5 @@
+import { Translatable } from '../../widgets/translatable.tsx';
+
 /** More notes above the grid would push the logs off a small screen. */
 const MAX_NOTES_IN_HINT = 3;
 
@@ -13,8 +15,10 @@ export function ReadingNotes({ notes }: { readonly notes: readonly string[] }) {
   if (notes.length <= MAX_NOTES_IN_HINT) return null;
   return (
     <section>
-      <h3>How your text was read</h3>
-      <p className="editor-notes">{notes.join('\n')}</p>
+      <Translatable as="h3">How your text was read</Translatable>
+      <Translatable as="p" className="editor-notes">
+        {notes.join('\n')}
+      </Translatable>
     </section>
   );
 }

@@ -4,6 +4,7 @@ import { MAX_ENTRIES, type TypedLogs, type TypedLogsNode } from '../../../learn/
 import { noTermHues, termColor } from '../../../core/timeline/view/term-hues.ts';
 import { useIsPhone } from '../../state/phone.ts';
 import { MajorityMark } from '../../widgets/majority-mark.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 import { useBoxSize } from '../../widgets/use-box-size.ts';
 import type { Cell } from './edits.ts';
 import { layOutGrid } from './grid-layout.ts';
@@ -145,9 +146,9 @@ export function TypedGrid({ typedLogs, marks, onChange, onSelect }: TypedGridPro
           <span>safe</span>
         </div>
       </div>
-      <p id={hint} className="visually-hidden">
+      <Translatable as="p" id={hint} className="visually-hidden">
         Arrow keys move from entry to entry. Delete removes an entry, and Enter goes to the next node.
-      </p>
+      </Translatable>
     </div>
   );
 }

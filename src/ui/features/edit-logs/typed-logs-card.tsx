@@ -4,6 +4,7 @@ import { usePlayground } from '../../state/hooks.ts';
 import { openLogs } from '../../state/places.ts';
 import { Button } from '../../widgets/button.tsx';
 import { GuideCard } from '../../widgets/guide-card.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 import { recallTypedRun } from '../../state/runs/typed-run-memory.ts';
 import './typed-logs-card.css';
 
@@ -21,7 +22,9 @@ export function TypedLogsCard() {
       aria-label="Typed logs"
       tools={<Button onClick={() => openLogs(typed.text)}>Back to the editor</Button>}
     >
-      <p className="note">{typed.lead}</p>
+      <Translatable as="p" className="note">
+        {typed.lead}
+      </Translatable>
       {typed.lines.length > 0 && <ShownTerm lines={typed.lines} untilUs={typed.untilUs} />}
     </GuideCard>
   );
@@ -41,8 +44,8 @@ function ShownTerm({ lines, untilUs }: ShownTermProps) {
   const line = lines.find(({ term }) => term >= highest);
   if (!isUnchanged || line === undefined) return null;
   return (
-    <p className="typed-logs-term">
+    <Translatable as="p" className="typed-logs-term">
       <strong>Term {line.term}:</strong> {line.text}
-    </p>
+    </Translatable>
   );
 }
