@@ -15,6 +15,7 @@ import type { RunChecker, RunReport } from '../../../core/check/run-checker.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 import { ClientEvidence, ExamEvidence, LaterViolations, ViolationEvidence } from './violation-evidence.tsx';
 import { countOf, pluralize, secondsOf } from '../../../core/base/text.ts';
 import { useRunMonitor } from '../../state/runs/use-run-monitor.ts';
@@ -59,7 +60,7 @@ function Results({ run, hasViolation }: { readonly run: RunChecker; readonly has
         {!hasViolation && (
           <h3>
             <ShieldCheck size={18} aria-hidden="true" />
-            No violation so far
+            <Translatable>No violation so far</Translatable>
           </h3>
         )}
         <CheckedRange run={run} />
@@ -95,10 +96,10 @@ function Results({ run, hasViolation }: { readonly run: RunChecker; readonly has
         })}
       </ul>
       {run.isReal && (
-        <p className="note">
+        <Translatable as="p" className="note">
           The other invariants need the order of events on different nodes, which the clocks of real nodes do not give.
           Linearizability needs the requests of all clients, and this page sees only its own.
-        </p>
+        </Translatable>
       )}
     </>
   );
@@ -128,16 +129,16 @@ const CheckRow = memo(function CheckRow({ title, section, text, result, count }:
       <details>
         <summary title={text}>
           <Mark size={16} strokeWidth={result === 'holds' || result === 'violated' ? 2.75 : 2} aria-hidden="true" />
-          <span className="invariant-title">{title}</span>{' '}
+          <Translatable className="invariant-title">{title}</Translatable>{' '}
           <span className="invariant-count">
             {result === 'holds' ? count : [result, count].filter((part) => part !== '').join(': ')}
             {result === 'holds' && <span className="visually-hidden">, holds</span>}
           </span>
           <ChevronDown size={16} aria-hidden="true" />
         </summary>
-        <p>
+        <Translatable as="p">
           <ExplainedText text={`${text.replace(/\.$/, '')} (${section}).`} />
-        </p>
+        </Translatable>
       </details>
     </li>
   );
@@ -159,8 +160,10 @@ function CheckedRange({ run: { report, isBehind } }: { readonly run: RunChecker 
   return (
     <p className="note checked-range">
       {`${isBehind ? 'Catching up:' : 'Checked'} ${start} up to ${secondsOf(report.atUs)} s.`}
-      {isRewound && ' The screen shows an earlier moment.'}
-      {sabotages.length > 0 && ` Broken on purpose: ${sabotages.map((name) => ruleTitles[name]).join('; ')}.`}
+      {isRewound && <Translatable> The screen shows an earlier moment.</Translatable>}
+      {sabotages.length > 0 && (
+        <Translatable>{` Broken on purpose: ${sabotages.map((name) => ruleTitles[name]).join('; ')}.`}</Translatable>
+      )}
     </p>
   );
 }

@@ -9,6 +9,7 @@ import { NumberField, numbersOf } from '../../widgets/number-field.tsx';
 import { useActions, useControl, usePlayground, useShown } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { type Choice, Select } from '../../widgets/select.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 import { type FuzzSession, fuzzStore, replayCounterexample, startFuzzing, stopFuzzing } from './fuzz-session.ts';
 import { describeReduction, describeTotals } from './fuzz-words.ts';
 import { ruleTitles } from './rule-titles.ts';
@@ -125,11 +126,11 @@ function SabotageSelect({ selected, onSelect, isDisabled }: SabotageSelectProps)
         isDisabled={isDisabled}
         onChange={(name) => onSelect(name === 'none' ? undefined : name)}
       />
-      <p>
+      <Translatable as="p">
         {sabotage === undefined
           ? 'Any violation found with the standard rules is a bug in Whitewater.'
           : `${sabotage.description} (${sabotage.section})`}
-      </p>
+      </Translatable>
     </div>
   );
 }
@@ -139,12 +140,18 @@ function FuzzProgress({ session }: { readonly session: FuzzSession }) {
   if (session.type === 'none') return null;
   return (
     <div className="fuzz-progress" role="status">
-      <p>{describeTotals(session.sum, session.type === 'playing' ? session.elapsedMs : 0)}</p>
+      <p>
+        {session.type === 'playing' ? (
+          describeTotals(session.sum, session.elapsedMs)
+        ) : (
+          <Translatable>{describeTotals(session.sum, 0)}</Translatable>
+        )}
+      </p>
       {session.type === 'shrinking' && (
-        <p>{`Seed ${session.seed} fails and is being reduced: ${session.description}`}</p>
+        <Translatable as="p">{`Seed ${session.seed} fails and is being reduced: ${session.description}`}</Translatable>
       )}
       {session.type === 'found' && <FoundRun counterexample={session.counterexample} />}
-      {session.type === 'ended' && <p>{session.description}</p>}
+      {session.type === 'ended' && <Translatable as="p">{session.description}</Translatable>}
     </div>
   );
 }
@@ -152,8 +159,10 @@ function FuzzProgress({ session }: { readonly session: FuzzSession }) {
 function FoundRun({ counterexample: { seed, drawn, shrunk } }: { readonly counterexample: Counterexample }) {
   return (
     <>
-      <p className="fuzz-found">{shrunk.failure.description}</p>
-      <p>{describeReduction(seed, drawn, shrunk.run)}</p>
+      <Translatable as="p" className="fuzz-found">
+        {shrunk.failure.description}
+      </Translatable>
+      <Translatable as="p">{describeReduction(seed, drawn, shrunk.run)}</Translatable>
     </>
   );
 }

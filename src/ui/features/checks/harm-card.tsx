@@ -9,6 +9,7 @@ import { showHarm } from '../../state/runs/show-harm.ts';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import { GuideCard } from '../../widgets/guide-card.tsx';
 import { Segmented } from '../../widgets/segmented.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 import { describeHarm, describeWithRule } from './harm-words.ts';
 import { IncidentLink } from './incident-link.tsx';
 import { useInspection } from '../../state/inspection.ts';
@@ -54,7 +55,10 @@ export function HarmCard() {
         </>
       }
     >
-      <p className="note harm-rule">{`The bug: ${description.replace(/\.$/, '')} (${section}).`}</p>
+      <Translatable
+        as="p"
+        className="note harm-rule"
+      >{`The bug: ${description.replace(/\.$/, '')} (${section}).`}</Translatable>
       <Segmented
         label="Play the same actions"
         choices={choices}
@@ -70,9 +74,9 @@ export function HarmCard() {
         onClick={() => actions.playback.goTo(hasRule ? run.untilUs : harm.atUs)}
       >
         <Mark size={18} aria-hidden="true" />
-        <span>
+        <Translatable>
           <strong>{hasRule ? `${title}.` : `At ${secondsOf(harm.atUs)} s: ${title}.`}</strong> {text}
-        </span>
+        </Translatable>
       </button>
     </GuideCard>
   );
@@ -95,7 +99,8 @@ function ScriptStep({ script: { steps, untilMs } }: { readonly script: HarmScrip
   return (
     <div className="harm-step">
       <p>
-        <span className="note">{`${place + 1} of ${steps.length}`}</span> {steps[place]?.[1]}
+        <span className="note">{`${place + 1} of ${steps.length}`}</span>{' '}
+        <Translatable>{steps[place]?.[1]}</Translatable>
       </p>
       <IconButton icon={ChevronLeft} label="Previous step" disabled={place === 0} onClick={() => play(place - 1)} />
       <IconButton

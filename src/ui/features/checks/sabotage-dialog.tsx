@@ -10,6 +10,7 @@ import { useReplacingDialog } from '../../state/use-replacing-dialog.ts';
 import { Button } from '../../widgets/button.tsx';
 import { Checkbox } from '../../widgets/checkbox.tsx';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 import { capitalize, pluralize } from '../../../core/base/text.ts';
 import { IncidentLink } from './incident-link.tsx';
 import './sabotage-dialog.css';
@@ -68,7 +69,7 @@ function SabotageForm({ close }: { readonly close: () => void }) {
     <form className="sabotage-form" onSubmit={submit}>
       {groups.map(({ title, names }) => (
         <fieldset key={title}>
-          <legend>{title}</legend>
+          <Translatable as="legend">{title}</Translatable>
           {names.map((name) => (
             <div key={name} className="sabotage-row">
               <Checkbox checked={selected.includes(name)} onChange={() => toggle(name)}>
@@ -79,9 +80,12 @@ function SabotageForm({ close }: { readonly close: () => void }) {
                   Show me
                 </Button>
               ) : (
-                <span className="note" title="The fuzzer has searched for a minute. A longer search may find a harm.">
+                <Translatable
+                  className="note"
+                  title="The fuzzer has searched for a minute. A longer search may find a harm."
+                >
                   No harm known
-                </span>
+                </Translatable>
               )}
               <IncidentLink name={name} onOpen={close} />
             </div>
@@ -109,11 +113,11 @@ function SabotageLabel({ name }: { readonly name: SabotageName }) {
   const { description, section, needs: needed } = sabotageCatalog[name];
   return (
     <>
-      {description}{' '}
-      <span className="note">
+      <Translatable>{description}</Translatable>{' '}
+      <Translatable className="note">
         <code>{name}</code>, {section}
         {needed.length > 0 && `. Shows with ${needed.map((need) => needs[need]).join(', ')}.`}
-      </span>
+      </Translatable>
     </>
   );
 }

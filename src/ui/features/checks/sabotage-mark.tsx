@@ -2,6 +2,7 @@ import { Popover } from 'radix-ui';
 import type { SabotageName } from '../../../core/raft/rules.ts';
 import { sabotageCatalog } from '../../../core/raft/sabotage.ts';
 import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
+import { Translatable } from '../../widgets/translatable.tsx';
 import { ruleTitles } from './rule-titles.ts';
 import './sabotage-mark.css';
 
@@ -26,16 +27,18 @@ export function SabotageMark({ names }: { readonly names: readonly SabotageName[
           sideOffset={6}
           collisionPadding={8}
         >
-          <h2>Broken on purpose</h2>
-          <p className="lead">Every node of this cluster breaks {names.length === 1 ? 'this rule' : 'these rules'}.</p>
+          <Translatable as="h2">Broken on purpose</Translatable>
+          <Translatable as="p" className="lead">
+            Every node of this cluster breaks {names.length === 1 ? 'this rule' : 'these rules'}.
+          </Translatable>
           <ul className="sabotage-list">
             {names.map((name) => (
-              <li key={name}>
+              <Translatable key={name} as="li">
                 {sabotageCatalog[name].description}{' '}
                 <span className="note">
                   <code>{name}</code>, {sabotageCatalog[name].section}
                 </span>
-              </li>
+              </Translatable>
             ))}
           </ul>
         </Popover.Content>

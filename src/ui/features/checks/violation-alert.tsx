@@ -2,6 +2,7 @@ import { useEffect } from 'react';
 import { invariantCatalog } from '../../../core/check/invariants/invariant-catalog.ts';
 import { usePlaygroundStore } from '../../state/hooks.ts';
 import { useRunMonitor } from '../../state/runs/use-run-monitor.ts';
+import { Translatable } from '../../widgets/translatable.tsx';
 
 /** Checks the run while it is mounted, whichever panel is open. It tells screen readers of a violation, once. */
 export function InvariantWatcher({ interrupts = true }: { readonly interrupts?: boolean }) {
@@ -14,9 +15,13 @@ export function InvariantWatcher({ interrupts = true }: { readonly interrupts?: 
   }, [store, hasViolation]);
   return (
     <p className="visually-hidden" role="alert">
-      {violation !== undefined
-        ? `Violated: ${invariantCatalog[violation.invariant].title}. ${violation.description}`
-        : verdict?.type === 'not-linearizable' && 'The history of the clients is not linearizable.'}
+      {violation !== undefined ? (
+        <Translatable>{`Violated: ${invariantCatalog[violation.invariant].title}. ${violation.description}`}</Translatable>
+      ) : (
+        verdict?.type === 'not-linearizable' && (
+          <Translatable>The history of the clients is not linearizable.</Translatable>
+        )
+      )}
     </p>
   );
 }

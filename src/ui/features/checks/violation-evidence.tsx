@@ -10,6 +10,7 @@ import { useActions, usePlayground } from '../../state/hooks.ts';
 import { describeOnScreen, OWN_CLIENT } from '../../../play/narration/names/event-words.ts';
 import { Button } from '../../widgets/button.tsx';
 import { ExplainedText } from '../../widgets/explained-text.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 import { listed, secondsOf } from '../../../core/base/text.ts';
 import './violation-evidence.css';
 
@@ -30,9 +31,9 @@ export function ViolationEvidence({ violation }: { readonly violation: Violation
           ),
         )}
       </p>
-      <p className="note">
+      <Translatable as="p" className="note">
         <ExplainedText text={`The rule (${section}): ${text}`} />
-      </p>
+      </Translatable>
     </Evidence>
   );
 }
@@ -47,7 +48,7 @@ export function LaterViolations({ violations }: { readonly violations: readonly 
     <>
       {violations.length > 0 && (
         <section className="violation" aria-label="Later violations">
-          <h3>Later violations</h3>
+          <Translatable as="h3">Later violations</Translatable>
           <ol className="violation-events later-violations">
             {violations.map(({ invariant, description, events }) => {
               const last = events.at(-1);
@@ -77,9 +78,9 @@ export function LaterViolations({ violations }: { readonly violations: readonly 
 export function ExamEvidence({ failure }: { readonly failure: RecordedFailure }) {
   return (
     <Evidence title="A rule of the exam" description={failure.what} events={[]}>
-      <p className="note">
+      <Translatable as="p" className="note">
         <ExplainedText text={`The rule (${failure.source}): ${failure.requirement}`} />
-      </p>
+      </Translatable>
     </Evidence>
   );
 }
@@ -121,9 +122,9 @@ function Evidence({ title, description, events, children }: EvidenceProps) {
     <section className="violation" aria-label={`Violated: ${title}`}>
       <h3>
         <ShieldX size={18} aria-hidden="true" />
-        {`Violated: ${title}`}
+        <Translatable>{`Violated: ${title}`}</Translatable>
       </h3>
-      <p>{description}</p>
+      <Translatable as="p">{description}</Translatable>
       <ol className="violation-events" aria-label="Evidence">
         {events.map((event) => (
           <li key={event.index}>
@@ -154,7 +155,7 @@ function EventButton({ index, event, children }: EventRef & { readonly children?
     >
       <span className="moment-time">{`${secondsOf(timeOf(event))} s`}</span>
       <span className="moment-dot" />
-      <span>{children ?? describeOnScreen(event, { isFile }).text}</span>
+      <Translatable>{children ?? describeOnScreen(event, { isFile }).text}</Translatable>
     </button>
   );
 }
