@@ -184,12 +184,13 @@ function PictureClock({
 function Steps({ steps, isFailure }: { readonly steps: readonly FailureStep[]; readonly isFailure: boolean }) {
   const goTo = useGoTo();
   const done = usePlayground(({ shownUs }) => steps.filter(({ atUs }) => atUs <= shownUs).length);
-  if (steps.length === 0)
+  if (steps.length === 0) {
     return (
       <Translatable as="p" className="note">
         The nodes do nothing in this run.
       </Translatable>
     );
+  }
   return (
     <ol aria-label="Steps">
       {[...steps.entries()].map(([place, { atUs, text }]) => (

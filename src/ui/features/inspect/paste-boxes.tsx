@@ -7,6 +7,7 @@ import { recognizePastedFile } from '../../../play/control/files/open-file.ts';
 import { requestOpen } from '../../state/open-requests.ts';
 import { commandKey } from '../../state/shortcuts.ts';
 import { Button, IconButton } from '../../widgets/button.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 import { nameOfDrop, separateDrops } from './drops.ts';
 import { exampleLogs } from './example-logs.ts';
 import {
@@ -55,7 +56,7 @@ export function PasteBoxes() {
   return (
     <div className="paste">
       <p ref={status} tabIndex={-1} className={remark === undefined ? 'visually-hidden' : 'paste-remark'} role="status">
-        {remark ?? explained?.answer[0]?.head?.headline}
+        <Translatable>{remark ?? explained?.answer[0]?.head?.headline}</Translatable>
       </p>
       {count > 0 && (
         <div className="paste-tools">
@@ -66,14 +67,22 @@ export function PasteBoxes() {
             Start over
           </Button>
           {count > 1 ? (
-            <p>{count} inputs are read together.</p>
+            <Translatable as="p">{count} inputs are read together.</Translatable>
           ) : (
             !pastes.some(isExample) && (
-              <p className="paste-key">{commandKey('V')} or a dropped file adds to this input.</p>
+              <Translatable as="p" className="paste-key">
+                <span className="notranslate">{commandKey('V')}</span> or a dropped file adds to this input.
+              </Translatable>
             )
           )}
-          {!isKept && !pastes.every(isBlank) && <p>A reload loses the pasted text.</p>}
-          {unused.length > 0 && <p role="alert">Nothing about this cluster was understood in {listed(unused)}.</p>}
+          {!isKept && !pastes.every(isBlank) && <Translatable as="p">A reload loses the pasted text.</Translatable>}
+          {unused.length > 0 && (
+            <p role="alert">
+              <Translatable>
+                Nothing about this cluster was understood in <span className="notranslate">{listed(unused)}</span>.
+              </Translatable>
+            </p>
+          )}
         </div>
       )}
       <div className="paste-inputs">
@@ -114,7 +123,7 @@ function showExample(text: string): void {
 function Examples() {
   return (
     <div className="paste-examples">
-      <span>Try an example:</span>
+      <Translatable>Try an example:</Translatable>
       {exampleLogs.map(({ name, text }) => (
         <Button key={name} look="link" onClick={() => showExample(text)}>
           {name}
@@ -162,19 +171,23 @@ function PasteBox({ paste, isAlone, isAddition, onFill, onRemove }: PasteBoxProp
       {text === '' && (
         <p className="paste-prompt">
           <ClipboardPaste size={32} strokeWidth={1.5} aria-hidden="true" />
-          <strong>{isAddition ? 'Paste another log, or a command’s output' : 'Paste the end of a server’s log'}</strong>
-          <span>
+          <Translatable as="strong">
+            {isAddition ? 'Paste another log, or a command’s output' : 'Paste the end of a server’s log'}
+          </Translatable>
+          <Translatable>
             Twenty lines are often enough.{' '}
-            <span className="paste-key">{commandKey('V')} works anywhere on this page.</span>
-          </span>
+            <span className="paste-key">
+              <span className="notranslate">{commandKey('V')}</span> works anywhere on this page.
+            </span>
+          </Translatable>
         </p>
       )}
       <div className="paste-foot">
         {isAlone && <Lock size={14} aria-hidden="true" />}
-        <span>
+        <Translatable>
           {isAlone ? 'Nothing leaves your browser.' : <code>{nameOfPaste(paste)}</code>}
           {isLong && ` All ${countOf(text.length)} characters are read. The box shows only their end.`}
-        </span>
+        </Translatable>
         {(text !== '' || !isAlone) && (
           <IconButton icon={X} label={isAlone ? 'Clear the log' : `Remove log ${number}`} onClick={onRemove} />
         )}

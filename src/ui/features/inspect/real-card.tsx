@@ -134,12 +134,13 @@ function Membership({ real }: { readonly real: RealTime }) {
       </div>
     );
   }
-  if (reason !== undefined)
+  if (reason !== undefined) {
     return (
       <Translatable as="p" className="note">
         {reason}
       </Translatable>
     );
+  }
   return (
     <div className="guide-buttons" role="group" aria-label="Join with this tab">
       <Translatable as="p" className="note">
