@@ -5,6 +5,7 @@ const INPUT_METHOD_CODE = 229;
  * Safari ends a composition before it sends the key that confirms it, so only the code tells. The keyboards of Android give that
  * code to ordinary letters too, but no name.
  */
+// oxlint-disable-next-line typescript/no-deprecated -- Safari has no other sign.
 function belongsToInputMethod({ isComposing, keyCode, key }: KeyboardEvent): boolean {
   return isComposing || (keyCode === INPUT_METHOD_CODE && key !== 'Unidentified');
 }
