@@ -149,7 +149,7 @@ describe('the shell', () => {
   it('names the character to type for ＝ and curly quotes, but not with --json', async () => {
     expect(await run('x＝5', typed)).toMatchObject({
       code: EXIT.no,
-      output: 'x＝5 is absent.\nTo write, type = instead of ＝.\n',
+      output: 'x＝5 is absent.\nTo write, type = instead of the full-width ＝.\n',
     });
     expect(await run('set c “two words”')).toMatchObject({
       code: EXIT.invalid,

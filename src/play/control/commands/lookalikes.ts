@@ -14,7 +14,7 @@ export function describeLookalikes(line: string): string | undefined {
   // Within a word, ’ is an apostrophe.
   const quote = /(?:^|[ ＝])([“”„‘’‚＂＇«「])/.exec(bare)?.[1];
   const hints = [
-    ...(/^[^=]*＝/.test(bare) ? ['To write, type = instead of ＝.'] : []),
+    ...(/^[^=]*＝/.test(bare) ? ['To write, type = instead of the full-width ＝.'] : []),
     ...(quote === undefined ? [] : [`To quote, type " instead of ${quote}.`]),
   ];
   return hints.length === 0 ? undefined : hints.join(' ');

@@ -149,5 +149,6 @@ export function parseBoxLine(
   const parsed = 'command' in plain || devices === undefined ? plain : parseWith(devices);
   if ('command' in parsed) return parsed;
   const hint = describeLookalikes(line);
-  return hint === undefined ? parsed : { error: `${parsed.error} ${hint}` };
+  // The hint comes first, because a phone shows only two lines.
+  return hint === undefined ? parsed : { error: `${hint} ${parsed.error}` };
 }

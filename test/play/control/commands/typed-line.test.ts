@@ -168,7 +168,7 @@ describe('The names of typed logs', () => {
 });
 
 describe('Characters that resemble a sign', () => {
-  const EQUALS = 'To write, type = instead of ＝.';
+  const EQUALS = 'To write, type = instead of the full-width ＝.';
   const QUOTE = 'To quote, type " instead of “.';
 
   it('are text', () => {
@@ -177,7 +177,7 @@ describe('Characters that resemble a sign', () => {
   });
 
   it.each([
-    ['set c “two words”', `Quote text that contains spaces. ${QUOTE}`],
+    ['set c “two words”', `${QUOTE} set takes only`],
     ['x ＝ 5', EQUALS],
     ['x＝“a b”', `${EQUALS} ${QUOTE}`],
   ])('add a hint to the error of %s', (line, hint) => {

@@ -42,11 +42,15 @@ test('a read of x＝5 shows its answer with the sign to type, also among pasted 
   const drawn = await withKey(<WriteBox />);
   await enter(drawn, 'x＝5');
   await drawn.playTo(3_000);
-  await expect.poll(() => drawn.text('.said.info')).toMatch(/^x＝5 does not exist\..* type = instead of ＝\.$/);
+  await expect
+    .poll(() => drawn.text('.said.info'))
+    .toMatch(/^x＝5 does not exist\..* type = instead of the full-width ＝\.$/);
   const clipboardData = new DataTransfer();
   clipboardData.setData('text/plain', 'y=1\nz＝2');
   field(drawn)?.dispatchEvent(new ClipboardEvent('paste', { clipboardData, bubbles: true }));
-  await expect.poll(() => drawn.text('.said')).toBe('Ran 2 lines. Line 2: To write, type = instead of ＝.');
+  await expect
+    .poll(() => drawn.text('.said'))
+    .toBe('Ran 2 lines. Line 2: To write, type = instead of the full-width ＝.');
 });
 
 test('the open suggestions follow the cluster', async () => {
