@@ -7,7 +7,7 @@ import { PlaygroundContext, useActions, usePlayground, useShown } from '../state
 import { lazyPart } from '../state/lazy-part.tsx';
 import { FloatingNotices } from './floating-notices.tsx';
 import { PaletteOpener } from './palette-opener.tsx';
-import { PartBoundary } from '../state/part-boundary.tsx';
+import { PageContext, PartBoundary } from '../state/part-boundary.tsx';
 import { isPractice, openPlace, useChapter, useIsEditingLogs, usePlace } from '../state/places.ts';
 import { PlayPlace } from './play-place.tsx';
 import type { WiredPlayground } from '../state/playground.ts';
@@ -22,9 +22,11 @@ const Announcer = lazyPart('The text for screen readers', async () => (await imp
 export function App({ playground }: { readonly playground: WiredPlayground }) {
   return (
     <PlaygroundContext value={playground}>
-      <PartBoundary name="Whitewater" hasBox>
-        <Screen playground={playground} />
-      </PartBoundary>
+      <PageContext value={playground}>
+        <PartBoundary name="Whitewater" hasBox>
+          <Screen playground={playground} />
+        </PartBoundary>
+      </PageContext>
     </PlaygroundContext>
   );
 }

@@ -1,8 +1,17 @@
-import { Component, type ReactNode, useContext, useEffect, useEffectEvent, useRef, useState } from 'react';
+import {
+  Component,
+  createContext,
+  type ReactNode,
+  useContext,
+  useEffect,
+  useEffectEvent,
+  useRef,
+  useState,
+} from 'react';
 import { errorMessage } from '../../core/base/errors.ts';
 import { Button } from '../widgets/button.tsx';
 import { Translatable } from '../widgets/translatable.tsx';
-import { PlaygroundContext, useActions, usePlayground, usePlaygroundStore, useShown } from './hooks.ts';
+import { PlaygroundContext, type PlaygroundContextValue, useActions, usePlayground, useShown } from './hooks.ts';
 import type { ScreenRequest } from './store.ts';
 import './part-boundary.css';
 
@@ -69,6 +78,9 @@ export class PartBoundary extends Component<PartBoundaryProps, PartBoundaryState
   }
 }
 
+/** The playground whose notices the page shows. A picture in Build has its own playground, and shows no notices. */
+export const PageContext = createContext<PlaygroundContextValue | undefined>(undefined);
+
 interface FailureProps extends PartBoundaryProps {
   readonly sentence: string;
   readonly retry: (request?: ScreenRequest) => void;
@@ -77,7 +89,8 @@ interface FailureProps extends PartBoundaryProps {
 
 function Failure(props: FailureProps) {
   // The frame of a story has no playground around it.
-  const hasPlayground = useContext(PlaygroundContext) !== undefined;
+  const nearest = useContext(PlaygroundContext);
+  const playground = useContext(PageContext) ?? nearest;
   return (
     <>
       {props.hasBox === true && (
@@ -85,7 +98,7 @@ function Failure(props: FailureProps) {
           {props.failureTools}
         </FailureBox>
       )}
-      {hasPlayground && <Recovery {...props} />}
+      {playground && <Recovery {...props} playground={playground} />}
     </>
   );
 }
@@ -115,9 +128,16 @@ function retryAll(): void {
 }
 
 /** Shows the notice about a failed part, and draws the part again when it is asked for or another run is shown. */
-function Recovery({ sentence, hasBox, isNeeded, requests, close, retry, mayRetry }: FailureProps) {
-  const store = usePlaygroundStore();
-  const actions = useActions();
+function Recovery({
+  sentence,
+  hasBox,
+  isNeeded,
+  requests,
+  close,
+  retry,
+  mayRetry,
+  playground: { store, actions },
+}: FailureProps & { readonly playground: PlaygroundContextValue }) {
   const run = usePlayground(({ missingRun, liveTimeline }) => missingRun ?? liveTimeline);
   const [failedRun] = useState(run);
   const opens = (requests ?? close) !== undefined;

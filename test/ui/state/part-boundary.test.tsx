@@ -4,7 +4,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { createStore, useStore } from 'zustand';
 import { useScheduler, useShown } from '../../../src/ui/state/hooks.ts';
 import { lazyPart } from '../../../src/ui/state/lazy-part.tsx';
-import { PartBoundary } from '../../../src/ui/state/part-boundary.tsx';
+import { PageContext, PartBoundary } from '../../../src/ui/state/part-boundary.tsx';
 import { Notices } from '../../../src/ui/views/notices.tsx';
 import { act } from '../act.ts';
 import { drawScreen, type TestScreen } from '../screen.tsx';
@@ -175,4 +175,18 @@ test('a part that fails while it is hidden says so when it is shown', async () =
   await act(async () => modes.setState('visible', true));
   expect(notices()).toEqual([SENTENCE]);
   expect(reported).toHaveBeenCalledTimes(1);
+});
+
+test('a part with a playground of its own says in the notices of the page that it failed', async () => {
+  const page = await drawScreen(undefined);
+  await draw(
+    <PageContext value={page.playground}>
+      <PartBoundary name="The part">
+        <InRender />
+      </PartBoundary>
+    </PageContext>,
+  );
+  expect(page.playground.store.getState().notices).toMatchObject([{ message: SENTENCE }]);
+  expect(notices()).toEqual([]);
+  await page.dispose();
 });
