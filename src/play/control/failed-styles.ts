@@ -36,9 +36,9 @@ export function listFailedStyles(): readonly string[] {
 /** Loads all failed style sheets again. Rejects only if one of the `needed` addresses fails again, so that the other parts still load. */
 export async function reloadFailedStyles(needed: readonly string[] = []): Promise<void> {
   await Promise.all(
-    [...failed].map(([href, attempt]) => {
+    [...failed].map(async ([href, attempt]) => {
       const { settled, settledOrLate } = attempt.settled === undefined ? reload(attempt.link) : attempt;
-      return needed.includes(href) ? settled : settledOrLate;
+      await (needed.includes(href) ? settled : settledOrLate);
     }),
   );
   if (needed.some((href) => failed.has(href))) throw new Error('A style sheet could not be loaded.');

@@ -45,7 +45,8 @@ async function repair(page: Page, name: string): Promise<void> {
 
 async function expectErrors(pageErrors: readonly string[], count: number): Promise<void> {
   await eventually('the errors are reported', () => pageErrors.length >= count || undefined);
-  expect(pageErrors).toEqual(Array.from({ length: count }, () => expect.stringContaining('boom')));
+  expect(pageErrors).toHaveLength(count);
+  for (const error of pageErrors) expect(error).toContain('boom');
 }
 
 async function expectSavedRun(page: Page): Promise<void> {

@@ -50,7 +50,14 @@ function InEffect() {
 
 function InFrame() {
   const scheduler = useScheduler();
-  useEffect(() => scheduler.add('draw', () => (failIfBroken(), true)), [scheduler]);
+  useEffect(
+    () =>
+      scheduler.add('draw', () => {
+        failIfBroken();
+        return true;
+      }),
+    [scheduler],
+  );
   return <i />;
 }
 
@@ -103,8 +110,9 @@ test('a part is drawn again for another run, but only three times', async () => 
       <InRender />
     </PartBoundary>,
   );
+  const { control } = screen;
   for (let run = 1; run <= 5; run += 1) {
-    await act(() => screen.control.reset());
+    await act(() => control.reset());
     await screen.frame();
     expect(notices()).toEqual([SENTENCE]);
   }
@@ -144,7 +152,7 @@ test('a menu that fails is closed, and opens again', async () => {
     const [isOpen, setOpen] = useState(false);
     return (
       <>
-        <button aria-label="More" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)} />
+        <button type="button" aria-label="More" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)} />
         <Menu isOpen={isOpen} isNeeded={isOpen} onLoadFailed={() => setOpen(false)} />
       </>
     );
