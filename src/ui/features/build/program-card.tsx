@@ -15,6 +15,7 @@ export function ProgramCard() {
       className="program-card"
       icon={Code}
       title={name}
+      isTitleName
       aria-label="Your program"
       tools={<Button onClick={() => openPlace('build')}>Back to Build</Button>}
     >

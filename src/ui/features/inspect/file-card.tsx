@@ -22,6 +22,7 @@ export function FileCard() {
       className="file-card"
       icon={FileText}
       title={file.name}
+      isTitleName
       aria-label="Opened file"
       tools={isReported && <Button onClick={() => show('inspect')}>What happened?</Button>}
     >

@@ -32,6 +32,7 @@ export function RealCard() {
       className="real"
       icon={Server}
       title={real.hosted === undefined ? `Cluster ${real.cluster}` : 'Real cluster'}
+      isTitleName
       aria-label="Real cluster"
       tools={
         <>
