@@ -58,11 +58,8 @@ export function RealCard() {
           <Translatable>No node can be reached. This page keeps trying.</Translatable>
         </p>
       )}
-      {warning !== undefined && (
-        <Translatable as="p" className="timing-warning">
-          {warning}
-        </Translatable>
-      )}
+      {/* Its measured times keep changing, so it is not translated. */}
+      {warning !== undefined && <p className="timing-warning">{warning}</p>}
     </GuideCard>
   );
 }
