@@ -62,7 +62,7 @@ describe('A page that the browser translates', () => {
     const words = await page.locator('.headline p font').first().elementHandle();
     await advance(500);
     await page.locator('.headline p', { hasText: 'For 1.0 s now' }).waitFor();
-    expect(await page.evaluate((kept) => kept.map((one) => one?.isConnected), [words, region])).toEqual([true, true]);
+    expect(await page.evaluate((kept) => kept.map((one) => one.isConnected), [words, region])).toEqual([true, true]);
     expect(await why.and(page.locator(':focus')).count()).toBe(1);
     expectNoError(opened);
   });
@@ -86,7 +86,9 @@ describe('A page that the browser translates', () => {
     const { page } = await openPausedPlayground(options);
     await elect(page);
     await expectTranslated(page, '.headline', /is the leader/);
-    await page.evaluate(() => document.querySelectorAll('font > font').forEach((font) => (font.textContent = 'Wort')));
+    await page.evaluate(() => {
+      for (const font of document.querySelectorAll('font > font')) font.textContent = 'Wort';
+    });
     const report = await saveExport(page, 'html');
     expect(report).toContain('leader');
     expect(report).not.toMatch(/Wort|notranslate/);

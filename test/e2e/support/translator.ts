@@ -7,13 +7,16 @@ import type { Frame, Page } from 'playwright-core';
  */
 export function startTranslator(): void {
   const DELAY_MS = 30;
+  const WRAPPER: string = 'font';
   const translated = new WeakSet<Node>();
   const isOffered = (element: Element): boolean =>
-    element.closest('font, code, svg, script, style, textarea, select, [contenteditable]') === null &&
+    element.closest('head, font, code, svg, script, style, textarea, select, [contenteditable]') === null &&
     element.closest('.translate, .notranslate')?.classList.contains('notranslate') !== true;
   const reportChange = (node: Node): void =>
     reportError(new Error(`The page changed a translated text: ${node.textContent}`));
-  const replacedTexts = new MutationObserver((changes) => changes.forEach(({ target }) => reportChange(target)));
+  const replacedTexts = new MutationObserver((changes) => {
+    for (const { target } of changes) reportChange(target);
+  });
 
   let timer: number | undefined;
   const page = new MutationObserver((changes) => {
@@ -23,12 +26,12 @@ export function startTranslator(): void {
   function translate(): void {
     timer = undefined;
     const texts: Text[] = [];
-    const walker = document.createTreeWalker(document.body ?? document.head, NodeFilter.SHOW_TEXT);
+    const walker = document.createTreeWalker(document, NodeFilter.SHOW_TEXT);
     while (walker.nextNode()) texts.push(walker.currentNode as Text);
     for (const text of texts) {
       const parent = text.parentElement;
-      if (parent === null || parent.closest('head') !== null || text.data.trim() === '' || !isOffered(parent)) continue;
-      const [outer, inner] = [document.createElement('font'), document.createElement('font')];
+      if (parent === null || text.data.trim() === '' || !isOffered(parent)) continue;
+      const [outer, inner] = [document.createElement(WRAPPER), document.createElement(WRAPPER)];
       inner.textContent = text.data;
       outer.append(inner);
       text.replaceWith(outer);
