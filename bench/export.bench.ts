@@ -76,7 +76,7 @@ async function awaitFile(tab: HTMLElement): Promise<{ makeMs: number; taskMs: nu
   let [lastMs, taskMs] = [startMs, 0];
   tab.focus();
   const isReady = (): boolean =>
-    document.querySelector('.share-form:has(.export-formats) [type=submit][aria-disabled=false]') !== null;
+    document.querySelector('.export-form:has(.export-formats) [type=submit][aria-disabled=false]') !== null;
   while (!isReady()) {
     await new Promise(requestAnimationFrame);
     taskMs = Math.max(taskMs, performance.now() - lastMs);

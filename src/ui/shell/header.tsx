@@ -41,7 +41,7 @@ export function Header() {
           <kbd aria-hidden="true">{commandKey('K')}</kbd>
         </Button>
         <Button
-          className="header-share"
+          className="header-export"
           icon={Share}
           aria-label="Share and export"
           onClick={() => actions.show('export')}

@@ -17,7 +17,7 @@ it('all formats end at the moment when the dialog opened, although the cluster r
   await screen.playTo(5_000);
   const readPreview = (start: RegExp): Promise<string> =>
     screen.until(() => {
-      const text = document.querySelector('.share-preview')?.textContent ?? '';
+      const text = document.querySelector('.export-preview')?.textContent ?? '';
       return start.test(text) ? text : undefined;
     });
 

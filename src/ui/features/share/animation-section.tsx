@@ -79,12 +79,12 @@ export function AnimationSection({ playground }: SectionProps) {
         )
       }
     >
-      <div className="share-options">
+      <div className="export-options">
         <Segmented label="Speed" choices={speeds} value={speed} onChange={setSpeed} />
         <ThemeOption theme={theme} onChange={setTheme} />
       </div>
       <PicturePreview picture={drawn} />
-      <div className="share-options">
+      <div className="export-options">
         <StretchFields key={offers} initial={initial} endUs={clock.nowUs} onChange={setStretch} />
         {failover !== undefined && (
           <Button

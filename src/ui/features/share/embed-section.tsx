@@ -81,7 +81,7 @@ export function EmbedSection({ playground }: SectionProps) {
       {problem !== undefined && <p className="note">{problem}</p>}
       <textarea
         ref={field}
-        className="field-input share-text"
+        className="field-input export-text"
         aria-label="HTML of the frame"
         readOnly
         rows={3}

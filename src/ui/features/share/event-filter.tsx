@@ -46,7 +46,7 @@ export function EventFilter({ format, nodes, filter, onChange }: EventFilterProp
   const allKinds = eventKinds.map(({ id }) => id);
   return (
     <>
-      <div className="share-options">
+      <div className="export-options">
         {hasOneNode && (
           <Select
             label="Node"
@@ -59,7 +59,7 @@ export function EventFilter({ format, nodes, filter, onChange }: EventFilterProp
           {hasOnlyEnd ? 'Choose the end' : hasOneNode ? 'Choose time and events' : 'Choose time, events and nodes'}
         </Button>
         {hasOneKey && (
-          <div className="share-option">
+          <div className="export-option">
             <label htmlFor={keyId}>Key</label>
             <input
               id={keyId}
@@ -82,7 +82,7 @@ export function EventFilter({ format, nodes, filter, onChange }: EventFilterProp
         )}
       </div>
       <div ref={choices} className="event-choice" hidden={!isOpen}>
-        <div className="share-option" onInput={readTimes}>
+        <div className="export-option" onInput={readTimes}>
           {!hasOnlyEnd && <NumberField name="from" label="From (ms)" placeholder="start" {...time} />}
           <NumberField name="to" label="To (ms)" placeholder="end" {...time} />
         </div>

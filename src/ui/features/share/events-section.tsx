@@ -85,7 +85,7 @@ export function EventsSection({ playground }: SectionProps) {
         )}
       </p>
       {format === 'html' ? (
-        <div className="share-preview page-preview" inert>
+        <div className="export-preview page-preview" inert>
           <iframe title="Start of the file" sandbox="" srcDoc={start} />
         </div>
       ) : (

@@ -35,7 +35,7 @@ export function LinkSection({ playground }: SectionProps) {
       {problem === undefined ? (
         <input
           ref={field}
-          className="field-input share-text"
+          className="field-input export-text"
           aria-label="Link to this moment"
           readOnly
           value={address}

@@ -41,7 +41,7 @@ export function StretchFields({ initial, endUs, onChange }: StretchFieldsProps) 
   };
   const max = secondsAt(endUs) + 0.001;
   return (
-    <div className="share-option" onInput={read}>
+    <div className="export-option" onInput={read}>
       <NumberField name="from" label="From (s)" initial={secondsAt(initial.fromUs)} min={0} max={max} />
       <NumberField name="to" label="To (s)" initial={secondsAt(initial.toUs)} min={0} max={max} />
     </div>

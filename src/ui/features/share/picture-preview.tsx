@@ -50,7 +50,7 @@ export function usePicture(playground: Playground, subject: Subject, theme: Them
 /** Its box is there before the picture is drawn. */
 export function PicturePreview({ picture: { url, theme, subject = 'ring', problem } }: { readonly picture: Drawn }) {
   return (
-    <div className="share-preview picture-preview" data-theme={theme} data-subject={subject}>
+    <div className="export-preview picture-preview" data-theme={theme} data-subject={subject}>
       {url !== undefined && <img src={url} alt="Preview" />}
       {problem !== undefined && <p role="alert">{problem}</p>}
     </div>

@@ -58,7 +58,7 @@ export function PictureSection({ playground }: SectionProps) {
       subject={`${name} ${theme} ${stretch?.fromUs} ${stretch?.toUs}`}
       remark={stretch === undefined ? NO_STRETCH : remarks[format]}
     >
-      <div className="share-options">
+      <div className="export-options">
         <Segmented
           label="Show"
           choices={subjects}
@@ -73,7 +73,7 @@ export function PictureSection({ playground }: SectionProps) {
       </div>
       <PicturePreview picture={drawn} />
       {subject === 'diagram' && (
-        <div className="share-options">
+        <div className="export-options">
           <Segmented
             label="Range"
             choices={ranges}

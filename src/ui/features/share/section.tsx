@@ -50,14 +50,14 @@ export function SectionForm({ action, icon, perform, subject, remark, children }
   };
   return (
     <form
-      className="share-form"
+      className="export-form"
       onSubmit={(event) => {
         event.preventDefault();
         void submit();
       }}
     >
-      <div className="share-body">{children}</div>
-      <div className="share-foot">
+      <div className="export-body">{children}</div>
+      <div className="export-foot">
         <p role="status" data-outcome={outcome?.type}>
           {outcome?.type === 'done' && <Check size={16} aria-hidden="true" />}
           {outcome?.message ?? remark}
@@ -74,7 +74,7 @@ export function SectionForm({ action, icon, perform, subject, remark, children }
 /** A choice with its name beside it. The control has its own name for screen readers. */
 export function Option({ name, children }: { readonly name: string; readonly children: ReactNode }) {
   return (
-    <div className="share-option">
+    <div className="export-option">
       <span aria-hidden="true">{name}</span>
       {children}
     </div>

@@ -60,17 +60,17 @@ function Sections({ first }: { readonly first: SectionId }) {
   const playground = useOpening();
   const isNarrow = useMedia('(--narrow)');
   return (
-    <Tabs.Root className="share" defaultValue={first} orientation={isNarrow ? 'horizontal' : 'vertical'}>
-      <Tabs.List className="share-tabs" aria-label="What to share">
+    <Tabs.Root className="export-sections" defaultValue={first} orientation={isNarrow ? 'horizontal' : 'vertical'}>
+      <Tabs.List className="export-tabs" aria-label="What to share">
         {sections.map(({ id, title, hint, icon: Icon }) => (
           <Tabs.Trigger key={id} value={id}>
             <Icon size={18} aria-hidden="true" />
-            <span>{title}</span> <span className="share-tab-hint">{hint}</span>
+            <span>{title}</span> <span className="export-tab-hint">{hint}</span>
           </Tabs.Trigger>
         ))}
       </Tabs.List>
       {sections.map(({ id, Content }) => (
-        <Tabs.Content key={id} className="share-content" value={id} tabIndex={-1}>
+        <Tabs.Content key={id} className="export-content" value={id} tabIndex={-1}>
           {playground === undefined ? (
             <p className="note">Waiting for the latest events…</p>
           ) : (

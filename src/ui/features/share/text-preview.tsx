@@ -3,6 +3,6 @@ export const PREVIEW_LENGTH = 2_000;
 
 export function TextPreview({ text }: { readonly text: string }) {
   return (
-    <textarea className="share-preview share-text" aria-label="Start of the file" readOnly wrap="off" value={text} />
+    <textarea className="export-preview export-text" aria-label="Start of the file" readOnly wrap="off" value={text} />
   );
 }
