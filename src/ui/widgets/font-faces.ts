@@ -16,9 +16,14 @@ export async function embedFontFaces(markup: string): Promise<string> {
 }
 
 function listFontFaces(): readonly CSSFontFaceRule[] {
-  // The rules of a sheet from elsewhere, as a browser extension adds, cannot be read.
-  const sheets = [...document.styleSheets].filter(({ href }) => href === null || href.startsWith(location.origin));
-  return sheets.flatMap(({ cssRules }) => [...cssRules].filter((rule) => rule instanceof CSSFontFaceRule));
+  return [...document.styleSheets].flatMap((sheet) => {
+    try {
+      return [...sheet.cssRules].filter((rule) => rule instanceof CSSFontFaceRule);
+    } catch {
+      // The browser hides the rules of a sheet that failed to load, or that an extension added from elsewhere.
+      return [];
+    }
+  });
 }
 
 /** `ranges` is the value of `unicode-range`: `U+0-FF, U+131`. */
