@@ -27,6 +27,7 @@ const optional = {
   // They make long pages faster, or turn off something that such a browser does not do.
   'css.properties.contain-intrinsic-size': ANYWHERE,
   'css.properties.content-visibility': ANYWHERE,
+  'css.properties.forced-color-adjust': ANYWHERE,
   'css.properties.overflow-anchor': ANYWHERE,
 
   // The browser's own look is good enough.

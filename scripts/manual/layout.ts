@@ -83,6 +83,7 @@ export function renderPage(
 <meta charset="utf-8">
 <meta http-equiv="Content-Security-Policy" content="${POLICY}">
 <meta name="viewport" content="width=device-width, initial-scale=1">
+<meta name="darkreader-lock">
 <title>${escapeHtml(sections[0]?.heading ?? path)} · Whitewater</title>
 <link rel="icon" type="image/svg+xml" href="${up}favicon.svg">
 <script src="${up}${assets.script}"></script>

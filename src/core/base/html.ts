@@ -1,4 +1,8 @@
-/** The start of an HTML page that needs no script and loads nothing. Its body follows. */
+/** With forced colours, a browser would remove the fills that draw lanes, arrows and entries. So the page applies them itself. */
+const FORCED_COLORS =
+  '@media (forced-colors: active) { :root { forced-color-adjust: none; --ink: CanvasText; --ink-soft: CanvasText; --quiet: CanvasText; --line: GrayText; --paper: Canvas; } }';
+
+/** The start of an HTML page that needs no script and loads nothing. Its body follows. It has a dark theme of its own, so it turns Dark Reader off. */
 export function htmlHead(title: string, style: string): string {
   return `<!doctype html>
 <html lang="en">
@@ -6,8 +10,10 @@ export function htmlHead(title: string, style: string): string {
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">
+<meta name="darkreader-lock">
 <title>${escapeHtml(title)}</title>
-<style>${style}</style>
+<style>${style}
+${FORCED_COLORS}</style>
 </head>
 `;
 }

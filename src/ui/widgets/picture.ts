@@ -2,6 +2,7 @@ import { download } from './download.ts';
 import { embedFontFaces } from './font-faces.ts';
 import type { Ink } from './ink.ts';
 import { escapeXml, hexOf, SANS } from './svg-values.ts';
+import { readUnforced } from './theme.ts';
 
 /** An SVG document. Its size is in CSS pixels. */
 export interface Picture {
@@ -32,11 +33,12 @@ interface Parts {
 /** Puts a caption below a drawing, and both on a ground in the colours of `ink`. */
 export function framePicture({ width, height, markup, caption, ink, ground = 'var(--paper)' }: Parts): Picture {
   const full = height + CAPTION_HEIGHT;
+  const [paper, text] = readUnforced(() => [ground, 'var(--ink-soft)'].map((color) => hexOf(ink(color))));
   const svg = [
     `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${full}" viewBox="0 0 ${width} ${full}">`,
-    `<rect width="${width}" height="${full}" fill="${hexOf(ink(ground))}"/>`,
+    `<rect width="${width}" height="${full}" fill="${paper}"/>`,
     markup,
-    `<text x="24" y="${full - 14}" font-family="${SANS}" font-size="12" fill="${hexOf(ink('var(--ink-soft)'))}">${escapeXml(caption)}</text>`,
+    `<text x="24" y="${full - 14}" font-family="${SANS}" font-size="12" fill="${text}">${escapeXml(caption)}</text>`,
     '</svg>',
   ].join('\n');
   return { svg: svg.replaceAll(NOT_XML, '\uFFFD'), width, height: full };

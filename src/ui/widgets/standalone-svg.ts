@@ -1,4 +1,5 @@
 import { familyOf, hexOf } from './svg-values.ts';
+import { readUnforced } from './theme.ts';
 
 /** The inherited CSS properties that SVG also has as attributes, with their initial values. */
 const inherited = {
@@ -28,7 +29,10 @@ const PAGE_ATTRIBUTE = /^(?:class|style|role|tabindex|aria-.*|data-.*)$/;
 export function standaloneMarkup(svg: Element): string {
   const group = document.createElementNS('http://www.w3.org/2000/svg', 'g');
   group.append(...[...svg.children].map((child) => child.cloneNode(true)));
-  writeLook(svg, group, inherited);
+  const write = (): void => writeLook(svg, group, inherited);
+  // A drawing with a theme of its own needs no new styles for the whole page, which would slow an animation down.
+  if (svg.closest('[data-theme]') === document.documentElement) readUnforced(write);
+  else write();
   return new XMLSerializer().serializeToString(group);
 }
 

@@ -18,21 +18,46 @@ interface ThemeState {
 }
 
 const DARK_SYSTEM = '(prefers-color-scheme: dark)';
+const FORCED_COLORS = '(forced-colors: active)';
 
 /** Code that draws on a canvas subscribes to this store. The colours of the new theme hold when it is called. */
 export const themeStore = createStore<ThemeState>()(() => ({ choice: 'system', theme: 'light' }));
 
 function applyTheme(choice: ThemeChoice): void {
-  const theme = choice !== 'system' ? choice : matchMedia(DARK_SYSTEM).matches ? 'dark' : 'light';
-  document.documentElement.dataset['theme'] = theme;
+  const theme = choice === 'system' ? systemTheme() : choice;
+  markRoot(theme, matchMedia(FORCED_COLORS).matches);
   themeStore.setState({ choice, theme });
+}
+
+function systemTheme(): Theme {
+  return matchMedia(DARK_SYSTEM).matches ? 'dark' : 'light';
+}
+
+/** With forced colours the system chooses the ground, so the hues must be those of the system's theme. */
+function markRoot(theme: Theme, isForced: boolean): void {
+  document.documentElement.dataset['theme'] = isForced ? systemTheme() : theme;
+  document.documentElement.toggleAttribute('data-forced-colors', isForced);
+}
+
+/** Calls `read` while the page has the colours of its theme, so that forced colours do not get into a saved picture. */
+export function readUnforced<Result>(read: () => Result): Result {
+  if (!document.documentElement.hasAttribute('data-forced-colors')) return read();
+  const { theme } = themeStore.getState();
+  markRoot(theme, false);
+  try {
+    return read();
+  } finally {
+    markRoot(theme, true);
+  }
 }
 
 /** Applies the stored choice, and follows the system from then on. */
 export function startTheme(): void {
   const stored = recall('theme');
   applyTheme(stored === 'light' || stored === 'dark' ? stored : 'system');
-  matchMedia(DARK_SYSTEM).addEventListener('change', () => applyTheme(themeStore.getState().choice));
+  for (const query of [DARK_SYSTEM, FORCED_COLORS]) {
+    matchMedia(query).addEventListener('change', () => applyTheme(themeStore.getState().choice));
+  }
 }
 
 export function chooseTheme(choice: ThemeChoice): void {
