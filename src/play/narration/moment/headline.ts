@@ -174,8 +174,9 @@ function describeLeaderless(context: ViewContext, { leaders, problem }: Account,
     return isByHand ? say(trouble, 'No working leader.') : sayWait(trouble, `No working leader for ${wait}.`);
   }
   if (isByHand) return describeCandidates(context, candidates);
-  if (problem?.type === 'old-messages')
+  if (problem?.type === 'old-messages') {
     return sayWait('No leader', `Old messages delay the election, for ${wait} now.`);
+  }
   if (isElecting) return sayWait('Electing a leader', `No leader for ${wait}.`);
   const timers = view.world.manualElections === true ? 'The election timers are stopped.' : 'The election timers run.';
   return runningTime === '0.0 s' ? say('No leader', timers) : sayWait('No leader', `For ${wait} now. ${timers}`);
