@@ -2,7 +2,7 @@
 import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
 import { openPage } from '../support/browser.ts';
-import { getRun, goToPlace, openPausedPlayground } from '../support/playground.ts';
+import { getRun, goToPlace, openPausedPlayground, waitForStatus } from '../support/playground.ts';
 
 const CTRL = 2;
 const SHIFT = 8;
@@ -111,6 +111,15 @@ describe('On a Russian layout', () => {
     expect(await page.getByRole('combobox', { name: /^Command line/ }).inputValue()).toBe('Фл');
     await keyboard.press('л', 'KeyK', CTRL);
     await page.locator('.palette-input').waitFor();
+  });
+
+  it('the key at the place of the full stop steps the clock', async () => {
+    const { page } = await openPausedPlayground();
+    const box = page.getByRole('combobox', { name: /^Command line/ });
+    await box.waitFor();
+    await (await attachKeyboard(page)).press('ю', 'Period');
+    expect(await box.inputValue()).toBe('');
+    await waitForStatus(page, 'the clock has stepped', ({ clock }) => clock.nowUs > 0);
   });
 
   it('Ctrl-K opens the search of the manual', async () => {

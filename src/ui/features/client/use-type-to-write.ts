@@ -12,7 +12,9 @@ const STARTS_LINE = /^[\p{L}\p{N}_/"']$/u;
 export function useTypeToWrite(input: RefObject<HTMLInputElement | null>): void {
   useEffect(() => {
     const listen = (event: KeyboardEvent): void => {
-      if (event.ctrlKey || event.metaKey || event.altKey || !STARTS_LINE.test(event.key) || isTaken(event)) return;
+      const key = shortcutKeyOf(event);
+      if (event.ctrlKey || event.metaKey || event.altKey || !STARTS_LINE.test(key) || isTaken(key, event.target))
+        return;
       input.current?.focus();
       // A hidden box gets no focus, and the letter remains a shortcut.
       if (document.activeElement === input.current) event.stopPropagation();
@@ -23,13 +25,11 @@ export function useTypeToWrite(input: RefObject<HTMLInputElement | null>): void 
 }
 
 /** A node and the playhead have letters of their own, but not after a click: `key=1` must not kill a node. */
-function isTaken(event: KeyboardEvent): boolean {
-  const { target } = event;
-  const key = shortcutKeyOf(event);
+function isTaken(key: string, target: EventTarget | null): boolean {
   if (!(target instanceof Element)) return false;
   if (target.closest(`${TYPING}, [role="listbox"][data-state]`) !== null) return true;
   if (target.closest('[role="slider"]') !== null) {
-    const isShortcut = /^[-=.,]$/.test(key) || jumpKinds.some((kind) => kind.key === key.toUpperCase());
+    const isShortcut = jumpKinds.some((kind) => kind.key === key.toUpperCase());
     return key === '0' || (!isFocusByPointer() && isShortcut);
   }
   return !isFocusByPointer() && target.closest('.stage [data-node]') !== null && isNodeKey(key);
