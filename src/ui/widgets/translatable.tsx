@@ -16,7 +16,7 @@ interface TranslatableProps extends HTMLAttributes<HTMLElement> {
  *
  * That argument needs children that are fixed by their props. A component that draws other text later, from its own state or from the
  * store, belongs outside. So do live regions, focused controls and running numbers, because they must outlast a change of the text.
- * Code is never translated. Give the class `notranslate` to keys and to names of controls.
+ * Only the terms and links of a sentence are inside, and end with it. Code is never translated. Give the class `notranslate` to keys and to names of controls.
  */
 export function Translatable({ as: Element = 'span', className, children, ...attributes }: TranslatableProps) {
   return (

@@ -106,11 +106,11 @@ function NextUp({ chapter }: { readonly chapter: Chapter | undefined }) {
         <ArrowRight size={18} aria-hidden="true" />
       </Button>
       {hasBegun && <progress aria-label="Finished chapters" value={done} max={chapters.length} />}
-      <p className="note">
+      <Translatable as="p" className="note">
         {hasBegun
           ? `${done} of ${chapters.length} chapters done`
           : `For beginners. This browser ${canSaveProgress() ? 'saves' : 'cannot save'} your progress.`}
-      </p>
+      </Translatable>
     </div>
   );
 }

@@ -17,6 +17,7 @@ import { Button } from '../../widgets/button.tsx';
 import { download } from '../../widgets/download.ts';
 import { Segmented } from '../../widgets/segmented.tsx';
 import { Select } from '../../widgets/select.tsx';
+import { Translatable } from '../../widgets/translatable.tsx';
 
 export interface LatencyTablesProps {
   readonly table: LatencyTable;
@@ -62,6 +63,8 @@ export function LatencyTables({ table, isComplete, isWide = false, leader, answe
     value,
     label: `Clients in ${value}`,
   }));
+  // Its figures change until all is measured.
+  const Advice = isComplete ? Translatable : 'span';
   return (
     <>
       <div className="latency-choices">
@@ -69,9 +72,11 @@ export function LatencyTables({ table, isComplete, isWide = false, leader, answe
         <Segmented label="Percentile" choices={percentiles} value={percentile} onChange={setPercentile} />
       </div>
       <section>
-        {answer === undefined && <h3>Where should the leader be?</h3>}
+        {answer === undefined && <Translatable as="h3">Where should the leader be?</Translatable>}
         <div className="latency-advice">
-          <p role="status">{answer?.(table, clients) ?? sentence}</p>
+          <p role="status">
+            <Advice>{answer?.(table, clients) ?? sentence}</Advice>
+          </p>
           {best !== undefined && renderMove?.(best)}
         </div>
         <LeaderTable
@@ -84,14 +89,16 @@ export function LatencyTables({ table, isComplete, isWide = false, leader, answe
           onChoose={(region) => setChoice({ region, leader })}
         />
         {explainGaps(table).map((gap) => (
-          <p key={gap} className="note">
+          <Translatable as="p" key={gap} className="note">
             {gap}
-          </p>
+          </Translatable>
         ))}
       </section>
       {shown && <Bars row={shown} percentile={percentile} />}
       <OutageTable table={table} />
-      <p className="note">{describeMethod(table).join(' ')}</p>
+      <Translatable as="p" className="note">
+        {describeMethod(table).join(' ')}
+      </Translatable>
       <Button
         icon={Download}
         disabled={!isComplete}

@@ -3,6 +3,7 @@ import type { RunConfig } from '../../../core/timeline/run/run.ts';
 import { findTimingWarnings } from '../../../core/timeline/timing/timing-warnings.ts';
 import { LatencyTables, type LatencyTablesProps } from './latency-tables.tsx';
 import { useLatencyTable } from './use-latency-table.ts';
+import { Translatable } from '../../widgets/translatable.tsx';
 import './latency.css';
 
 interface MeasuredLatencyProps extends Omit<LatencyTablesProps, 'table' | 'isComplete'> {
@@ -15,20 +16,25 @@ interface MeasuredLatencyProps extends Omit<LatencyTablesProps, 'table' | 'isCom
 /** Measures a cluster with regions, and shows the progress and the result. */
 export function MeasuredLatency({ config, warnings, ...shown }: MeasuredLatencyProps) {
   const { report, table } = useLatencyTable(config);
-  if (report.type === 'broken') return <p role="alert">{report.description}</p>;
+  if (report.type === 'broken')
+    return (
+      <p role="alert">
+        <Translatable>{report.description}</Translatable>
+      </p>
+    );
   const isMeasuring = report.type === 'measuring';
   return (
     <div className="latency" aria-busy={isMeasuring}>
       {isMeasuring && <progress value={report.share} aria-label="Measuring latency" />}
       {warnings ??
         findTimingWarnings(config).map((warning) => (
-          <p key={warning} className="latency-warning">
+          <Translatable as="p" key={warning} className="latency-warning">
             {warning}
-          </p>
+          </Translatable>
         ))}
       {table === undefined ? (
         <p className="note" role="status">
-          Measuring with the leader in each region…
+          <Translatable>Measuring with the leader in each region…</Translatable>
         </p>
       ) : (
         <div className="latency-result" inert={report.table === undefined}>
