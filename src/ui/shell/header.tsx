@@ -73,7 +73,7 @@ function MoreButton() {
         data-state={isOpen ? 'open' : 'closed'}
         onClick={() => setOpen(!isOpen)}
       />
-      <MoreMenu load="later" isNeeded={isOpen} onLoadFailed={close} isOpen={isOpen} close={close} button={button} />
+      <MoreMenu load="later" isNeeded={isOpen} onFailed={close} isOpen={isOpen} close={close} button={button} />
     </div>
   );
 }

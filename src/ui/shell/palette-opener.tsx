@@ -36,7 +36,7 @@ export function PaletteOpener() {
     <CommandPalette
       load="later"
       isNeeded={isOpen}
-      onLoadFailed={close}
+      onFailed={close}
       placeholder={typeAhead}
       isOpen={isOpen}
       setOpen={setOpen}

@@ -59,17 +59,20 @@ export function useActions(): PlaygroundActions {
   return usePlaygroundContext().actions;
 }
 
-/** An error in a task that draws fails the component, as one in an effect does. The task would otherwise throw again in every frame. */
+/** For tasks that outlive the component. */
+export function usePageScheduler(): FrameScheduler {
+  return usePlaygroundContext().scheduler;
+}
+
+/** An error in a task fails the component, as one in an effect does. The task would otherwise throw again in every frame. */
 export function useScheduler(): FrameScheduler {
-  const { scheduler } = usePlaygroundContext();
+  const scheduler = usePageScheduler();
   const [failure, setFailure] = useState<{ readonly error: unknown }>();
   if (failure !== undefined) throw failure.error;
   return useMemo(
     () => ({
       wake: scheduler.wake,
       add(phase, task) {
-        // A task that reads can outlive the component.
-        if (phase === 'read') return scheduler.add(phase, task);
         const stop = scheduler.add(phase, (frameMs) => {
           try {
             return task(frameMs);

@@ -13,7 +13,7 @@ interface LoadingProps {
   /** True while a person waits for the part: it loads at once, and a failure becomes a notice. */
   readonly isNeeded?: boolean;
   /** Called after that notice, and after the notice of an error in the part. It closes the part. */
-  readonly onLoadFailed?: () => void;
+  readonly onFailed?: () => void;
   /** Drawn until the part is loaded, in the same size, so that nothing jumps. */
   readonly placeholder?: ReactNode;
   /** Shows a load failure or an error in place of the part, with a button to try again. Otherwise an error becomes a notice. */
@@ -63,7 +63,7 @@ export function lazyPart<Props extends object>(
   };
 
   function Part(props: Props & LoadingProps) {
-    const { load: when = 'now', isNeeded = false, onLoadFailed, placeholder, showsLoadFailure = false } = props;
+    const { load: when = 'now', isNeeded = false, onFailed, placeholder, showsLoadFailure = false } = props;
     const actions = useActions();
     const isLater = useIsLater(when === 'later');
     const [, redraw] = useReducer((count: number) => count + 1, 0);
@@ -78,7 +78,7 @@ export function lazyPart<Props extends object>(
       setRequest(undefined);
       if (!isAwaited) return;
       actions.notify('problem', describeLoadFailure(name));
-      onLoadFailed?.();
+      onFailed?.();
     });
     useEffect(() => {
       if (!shouldLoad) return undefined;
@@ -104,7 +104,7 @@ export function lazyPart<Props extends object>(
           isNeeded={isNeeded}
           requests={props.requests}
           firstRequest={request}
-          close={onLoadFailed}
+          close={onFailed}
         >
           <Loaded {...props} />
         </PartBoundary>

@@ -12,6 +12,7 @@ import { errorMessage } from '../../core/base/errors.ts';
 import { Button } from '../widgets/button.tsx';
 import { Translatable } from '../widgets/translatable.tsx';
 import { PlaygroundContext, type PlaygroundContextValue, useActions, usePlayground, useShown } from './hooks.ts';
+import { useChapter } from './places.ts';
 import type { ScreenRequest } from './store.ts';
 import './part-boundary.css';
 
@@ -127,7 +128,7 @@ function retryAll(): void {
   for (const retry of retriesOfNotices) retry();
 }
 
-/** Shows the notice about a failed part, and draws the part again when it is asked for or another run is shown. */
+/** Shows the notice about a failed part, and draws the part again when it is asked for or another run or chapter is shown. */
 function Recovery({
   sentence,
   hasBox,
@@ -139,7 +140,8 @@ function Recovery({
   playground: { store, actions },
 }: FailureProps & { readonly playground: PlaygroundContextValue }) {
   const run = usePlayground(({ missingRun, liveTimeline }) => missingRun ?? liveTimeline);
-  const [failedRun] = useState(run);
+  const chapter = useChapter();
+  const [failed] = useState({ run, chapter });
   const opens = (requests ?? close) !== undefined;
   const message = opens ? `${sentence} Try to open it again.` : sentence;
 
@@ -148,13 +150,13 @@ function Recovery({
     retry(request);
   };
   const recover = useEffectEvent(() => drawAgain());
-  const respond = useEffectEvent((isOtherRun: boolean): void => {
-    if (isOtherRun && mayRetry()) return drawAgain();
+  const respond = useEffectEvent((hasOtherContent: boolean): void => {
+    if (hasOtherContent && mayRetry()) return drawAgain();
     if (hasBox === true) return;
     actions.notify('problem', message, opens ? undefined : { label: 'Try again', accept: retryAll });
     close?.();
   });
-  useEffect(() => respond(run !== failedRun), [run, failedRun]);
+  useEffect(() => respond(run !== failed.run || chapter !== failed.chapter), [run, chapter, failed]);
   useEffect(() => {
     if (hasBox === true || opens) return undefined;
     const entry = (): void => recover();
@@ -181,7 +183,12 @@ function Recovery({
 /** Follows the part, which therefore listens by the time of this effect. */
 function RequestSender({ request }: { readonly request: ScreenRequest }) {
   const actions = useActions();
-  useEffect(() => actions.show(request), [actions, request]);
+  // Effects run again whenever a hidden place is shown.
+  const isSent = useRef(false);
+  useEffect(() => {
+    if (!isSent.current) actions.show(request);
+    isSent.current = true;
+  }, [actions, request]);
   return null;
 }
 

@@ -97,7 +97,7 @@ test('a failure is reported only if a person waits for the part', async () => {
   const source = server(Words);
   const Part = lazyPart('The menu', source.fetchPart);
   let failures = 0;
-  const draw = (isNeeded: boolean) => <Part isNeeded={isNeeded} onLoadFailed={() => (failures += 1)} />;
+  const draw = (isNeeded: boolean) => <Part isNeeded={isNeeded} onFailed={() => (failures += 1)} />;
   screen = await drawScreen(draw(false));
   await source.fail();
   expect(notices()).toEqual([]);

@@ -5,6 +5,7 @@ import { createStore, useStore } from 'zustand';
 import { useScheduler, useShown } from '../../../src/ui/state/hooks.ts';
 import { lazyPart } from '../../../src/ui/state/lazy-part.tsx';
 import { PageContext, PartBoundary } from '../../../src/ui/state/part-boundary.tsx';
+import { openChapter, openPlace } from '../../../src/ui/state/places.ts';
 import { Notices } from '../../../src/ui/views/notices.tsx';
 import { act } from '../act.ts';
 import { drawScreen, type TestScreen } from '../screen.tsx';
@@ -48,16 +49,25 @@ function InEffect() {
   return <i />;
 }
 
-function InFrame() {
+function useFailingTask(phase: 'read' | 'draw'): void {
   const scheduler = useScheduler();
   useEffect(
     () =>
-      scheduler.add('draw', () => {
+      scheduler.add(phase, () => {
         failIfBroken();
         return true;
       }),
-    [scheduler],
+    [scheduler, phase],
   );
+}
+
+function InDrawing() {
+  useFailingTask('draw');
+  return <i />;
+}
+
+function InReading() {
+  useFailingTask('read');
   return <i />;
 }
 
@@ -65,7 +75,7 @@ const SENTENCE = 'The part could not be shown because of an error in this page (
 const countDrawn = (): number => screen.root.querySelectorAll('i').length;
 const notices = (): readonly string[] => screen.playground.store.getState().notices.map(({ message }) => message);
 
-test.each([InRender, InEffect, InFrame])(
+test.each([InRender, InEffect, InDrawing, InReading])(
   'an error of %o is shown in its box, and reported once a try',
   async (Part) => {
     await draw(
@@ -119,6 +129,39 @@ test('a part is drawn again for another run, but only three times', async () => 
   expect(reported).toHaveBeenCalledTimes(1 + 3);
 });
 
+test('a failed chapter does not keep the next one from opening', async () => {
+  await draw(
+    <PartBoundary name="The part" hasBox>
+      <InRender />
+    </PartBoundary>,
+  );
+  isBroken = false;
+  await act(async () => openChapter('elections'));
+  expect(countDrawn()).toBe(1);
+  await act(async () => openPlace('play'));
+});
+
+test('a part gets its first request once, also if its place is hidden and shown again', async () => {
+  const modes = createStore<'hidden' | 'visible'>(() => 'visible');
+  const open = vi.fn<() => void>();
+  function Dialog() {
+    useShown('help', open);
+    return null;
+  }
+  function Place() {
+    return (
+      <Activity mode={useStore(modes)}>
+        <PartBoundary name="The part" firstRequest="help">
+          <Dialog />
+        </PartBoundary>
+      </Activity>
+    );
+  }
+  await draw(<Place />);
+  for (const mode of ['hidden', 'visible'] as const) await act(async () => modes.setState(mode));
+  expect(open).toHaveBeenCalledTimes(1);
+});
+
 test.each(['rendering', 'an effect'])(
   'a dialog with an error in %s fails once a request, and then opens',
   async (where) => {
@@ -153,7 +196,7 @@ test('a menu that fails is closed, and opens again', async () => {
     return (
       <>
         <button type="button" aria-label="More" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)} />
-        <Menu isOpen={isOpen} isNeeded={isOpen} onLoadFailed={() => setOpen(false)} />
+        <Menu isOpen={isOpen} isNeeded={isOpen} onFailed={() => setOpen(false)} />
       </>
     );
   }

@@ -1,7 +1,7 @@
 import { useEffect, useState } from 'react';
 import { readOpenedFile } from '../../../play/control/files/open-file.ts';
 import type { Picture } from '../../../exam/core/report/picture.ts';
-import { useActions, useScheduler } from '../../state/hooks.ts';
+import { useActions, usePageScheduler } from '../../state/hooks.ts';
 import { type WiredPlayground, wirePlayground } from '../../state/playground.ts';
 
 export interface OpenedPicture {
@@ -12,7 +12,7 @@ export interface OpenedPicture {
 
 /** Opens the timeline of a picture. The earlier one stays until then. */
 export function usePicture(picture: Picture | undefined): OpenedPicture | undefined {
-  const scheduler = useScheduler();
+  const scheduler = usePageScheduler();
   const { attempt } = useActions();
   const [opened, setOpened] = useState<OpenedPicture>();
   useEffect(() => {

@@ -84,7 +84,7 @@ export function RunsPanel() {
           compared={compared}
           choose={setCompared}
           close={() => setCompared(undefined)}
-          onLoadFailed={() => setCompared(undefined)}
+          onFailed={() => setCompared(undefined)}
         />
       )}
     </section>

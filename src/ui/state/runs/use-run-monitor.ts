@@ -1,5 +1,5 @@
 import { useEffect, useState, useSyncExternalStore } from 'react';
-import { useActions, useControl, usePlaygroundStore, useScheduler } from '../hooks.ts';
+import { useActions, useControl, usePlaygroundStore, usePageScheduler } from '../hooks.ts';
 import { pastingStores } from './pasting.ts';
 import { RunMonitor } from './run-monitor.ts';
 import type { PlaygroundStore } from '../store.ts';
@@ -13,7 +13,7 @@ export function useRunMonitor({ interrupts = true } = {}): RunMonitor {
   const store = usePlaygroundStore();
   const control = useControl();
   const actions = useActions();
-  const scheduler = useScheduler();
+  const scheduler = usePageScheduler();
   const [monitor] = useState(() => {
     const isQuiet = (): boolean => {
       if (!interrupts) return true;

@@ -172,14 +172,14 @@ export function StageDrawing({ layout, zoom, mode, map, onArrange }: StageDrawin
           node={selected}
           layout={enlarged}
           onClose={closeToolbar}
-          onLoadFailed={() => closeToolbar(false)}
+          onFailed={() => closeToolbar(false)}
           onMore={mode === 'free' ? (at) => setMenu({ target: { type: 'node', node: selected }, at }) : undefined}
         />
       )}
       <StageMenu
         load="later"
         isNeeded={menu !== undefined}
-        onLoadFailed={closeMenu}
+        onFailed={closeMenu}
         request={menu}
         onClose={closeMenu}
         onReturnFocus={() => {
