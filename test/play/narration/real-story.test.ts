@@ -12,8 +12,10 @@ import { narrateEvents, narrateSteps } from '../../support/narrated.ts';
 const deviceNames = { n1: 'lectern', n2: 'ada', n3: 'Blue phone' };
 const play = (steps: string) => narrateSteps(`timeout 1; wait 500ms; ${steps}`, { nodes: 3, preVote: true });
 
-/** The titles of a report in which `record` has replaced each action of the steps. The first is that of the whole report. */
-function listTitles(steps: string, record: (action: Action) => TimelineEvent['event'] | undefined): readonly string[] {
+type Recorder = (action: Action) => TimelineEvent['event'] | undefined;
+
+/** A report in which `record` has replaced each action of the steps. */
+function writeReport(steps: string, record: Recorder): string {
   const { timeline, config, shownUs } = play(steps);
   const events = timeline.slice().flatMap((timed) => {
     const event = timed.event.type === 'action' && timed.atUs > 0 ? record(timed.event.action) : timed.event;
@@ -25,7 +27,12 @@ function listTitles(steps: string, record: (action: Action) => TimelineEvent['ev
     provenance: { origin: 'real', deviceNames },
     filter: { fromUs: 400_000 },
   });
-  const text = [...pieces].map((piece) => piece.text).join('');
+  return [...pieces].map((piece) => piece.text).join('');
+}
+
+/** The first title is that of the whole report. */
+function listTitles(steps: string, record: Recorder): readonly string[] {
+  const text = writeReport(steps, record);
   return [...text.matchAll(/^(?:#|## \d+\.) (.*)$/gm)].map(([, title = '']) => title).filter((_, at) => at !== 1);
 }
 
@@ -54,6 +61,42 @@ it('gives each change of members a title, although no action shows it', () => {
     'ada (n2) is removed',
     'ada (n2) joins as a voter',
   ]);
+});
+
+it.each([
+  ['demote 3; wait 300ms; pause 3', 'Blue phone (n3) becomes a learner; Blue phone (n3) is paused'],
+  ['demote 3; wait 300ms; snapshot 2', 'Blue phone (n3) becomes a learner; take a snapshot on n2'],
+  ['snapshot 2; wait 300ms; demote 3', 'Take a snapshot on n2; Blue phone (n3) becomes a learner'],
+])('keeps the order of “%s” in the title of merged episodes', (steps, title) => {
+  // A long report merges neighbours, from its start on.
+  const all = `snapshot 1; wait 50ms; ${steps}; wait 50ms${'; snapshot 1; wait 10ms'.repeat(14)}`;
+  const titles = listTitles(all, (action) =>
+    action.type === 'change-membership' ? undefined : { type: 'action', action },
+  );
+  expect(titles).toContain(title);
+});
+
+it('names an election before a later change of members', () => {
+  const transfers = 'transfer 2; wait 200ms; transfer 1; wait 200ms; ';
+  const titles = listTitles(`${transfers}demote 3; wait 200ms; ${transfers.repeat(7)}wait 1ms`, () => undefined);
+  expect(titles).toContain('lectern (n1) takes over; Blue phone (n3) becomes a learner');
+});
+
+it.each([
+  ['snapshot 1', 'Take a snapshot on n1', undefined],
+  [
+    'snapshot 1; snapshot 3; pause 3',
+    'Pause n3, and 2 more actions',
+    'The actions were: take a snapshot on n1; take a snapshot on n3; pause n3.',
+  ],
+])('counts lost and regained contact as no actions beside “%s”', (steps, title, list) => {
+  const all = `${steps}; kill 2; wait 1ms; revive 2; wait 50ms`;
+  const record: Recorder = (action) => ({
+    type: 'action',
+    action: action.type === 'kill' ? { type: 'crash', node: 'n2', reason: 'Silent.', isUnreachable: true } : action,
+  });
+  expect(listTitles(all, record).slice(1)).toEqual([title]);
+  expect(/The actions were: [^.]*\./.exec(writeReport(all, record))?.[0]).toBe(list);
 });
 
 it('titles a pulled cable during Slow motion by its new leader', () => {

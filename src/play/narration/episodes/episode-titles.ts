@@ -14,7 +14,7 @@ import { type FactOf, listFacts } from '../facts/fact.ts';
 import { isReunion, ownsElection, ownsLostQuorum, ownsStepDown } from './own-results.ts';
 import { type ContactChange, findContactChange } from './contact.ts';
 import { nameConnectionChanges } from './connection-words.ts';
-import { nameMemberChange } from './member-titles.ts';
+import { listMemberChanges, nameMemberChange } from './member-titles.ts';
 
 /** The events around an episode. */
 export interface EpisodeContext extends Pick<Excerpt, 'provenance' | 'config' | 'knowsRoles' | 'toUs' | 'spacing'> {
@@ -58,11 +58,18 @@ function nameRealChange(episode: Episode, context: EpisodeContext): string | und
     const verb = new Set(lost).size === 1 ? 'becomes' : 'become';
     return lost.length === 0 ? winners : `${listNodes(context, lost, 4)} ${verb} unreachable; ${winners}`;
   }
-  const actions = episode.actions.filter(
-    ({ action, before }) => action.type !== 'start-node' && findContactChange(action, before) === undefined,
-  );
-  if (actions.length > 0) return `${nameChange({ ...episode, actions }, context)}; ${continueTitle(members)}`;
+  const actions = omitContactChanges(episode.actions).filter(({ action }) => action.type !== 'start-node');
+  // A long report merges episodes, so the members can have changed long before or after the other events.
+  const other = actions[0] ?? listFacts(episode.facts, 'election')[0];
+  const isOtherFirst = other !== undefined && other.index < (listMemberChanges(episode.facts)[0]?.index ?? 0);
+  if (isOtherFirst) return `${nameChange({ ...episode, actions }, context)}; ${continueTitle(members)}`;
+  if (actions.length > 0) return `${members}; ${nameChange({ ...episode, actions }, context, false)}`;
   return winners === undefined ? members : `${members}, and ${winners}`;
+}
+
+/** The page only observes that it loses or regains contact, so these are not listed or counted as actions. */
+function omitContactChanges(actions: readonly NotedAction[]): readonly NotedAction[] {
+  return actions.filter(({ action, before }) => findContactChange(action, before) === undefined);
 }
 
 /** The name of a node or region keeps its spelling. */
@@ -79,7 +86,9 @@ function nameFoundLeader({ before, after }: Episode, context: EpisodeContext): s
 }
 
 /** Names the actions, and what became of the leadership. */
-function nameChange(episode: Episode, context: EpisodeContext): string | undefined {
+function nameChange(episode: Episode, context: EpisodeContext, isFirstClause = true): string | undefined {
+  const place = (clause: string | undefined): string | undefined =>
+    isFirstClause ? clause : clause && continueTitle(clause);
   const { actions, facts, cause } = episode;
   const winners = nameWinners(episode, context);
   const outcome = winners ?? nameOutage(episode);
@@ -91,10 +100,16 @@ function nameChange(episode: Episode, context: EpisodeContext): string | undefin
   }
   const elections = listFacts(facts, 'election');
   const result = outcome ?? nameConsequence(episode);
-  const clause = nameActions(actions, context);
+  const clause = place(nameActions(actions, context));
   if (clause === undefined) {
-    const command = nameAsOne(actions) ?? namePair(actions, context) ?? nameCommands(actions);
-    const isOwn = winners === undefined || ownsElection(episode, elections.at(-1)?.leader);
+    const placeCommand = (text: string | undefined): string | undefined =>
+      isFirstClause ? text : text?.replace(/^./, (letter) => letter.toLowerCase());
+    const done = omitContactChanges(actions);
+    const command =
+      placeCommand(nameAsOne(actions)) ?? place(namePair(actions, context)) ?? placeCommand(nameCommands(done));
+    // The node that the page has lost can be the cause of the result.
+    const isOwn =
+      done.length === actions.length && (winners === undefined || ownsElection(episode, elections.at(-1)?.leader));
     return result === undefined ? command : `${command}${isOwn ? ':' : ';'} ${result}`;
   }
   if (action.type === 'time-out-now' && action.node === elections[0]?.leader) {
@@ -163,7 +178,7 @@ function listDiscovered(actions: readonly NotedAction[], { origin }: EpisodeCont
 
 /** `n1 and n2 are killed`. Undefined if only their commands name the actions. */
 function nameActions(actions: readonly NotedAction[], context: EpisodeContext): string | undefined {
-  const discovered = listDiscovered(actions, context.provenance);
+  const discovered = listDiscovered(omitContactChanges(actions), context.provenance);
   if (discovered.length > 0) return `The page learns of ${listNodes(context, discovered, 4)}`;
   const [first] = actions;
   if (first !== undefined && actions.length === 1) return wordsOf(first, (id) => nameNode(context, id)).clause;
@@ -241,16 +256,16 @@ export function labelEpisode(episode: Episode): string {
 
 function chooseLabel(episode: Episode): string {
   const { actions, requests, facts, violations, outages, firstIndex } = episode;
-  const [action] = actions;
   const [request] = requests;
   if (violations.length > 0) return 'Violation';
   const contacts = listContactChanges(actions);
   if (episode.cause === 'members') return 'Members';
   if (contacts.length > 0 && facts.some(({ type }) => type === 'election')) return 'Election';
   if (contacts.length > 1) return contacts.some(({ isLoss }) => isLoss) ? 'Lost contact' : 'Reconnection';
-  if (action !== undefined) {
-    return actions.length > 1 ? (nameAsOne(actions) ?? pluralize(actions.length, 'action')) : labelOf(action);
-  }
+  const done = omitContactChanges(actions);
+  if (done.length > 1) return nameAsOne(done) ?? pluralize(done.length, 'action');
+  const action = done[0] ?? actions[0];
+  if (action !== undefined) return labelOf(action);
   if (facts.some(({ type }) => type === 'election' || (type === 'campaign' && request === undefined))) {
     return 'Election';
   }
@@ -262,9 +277,10 @@ function chooseLabel(episode: Episode): string {
 }
 
 /** Lists the actions of an episode whose title cannot name them all. */
-export function listActions({ actions }: Episode, context: EpisodeContext): string | undefined {
+export function listActions(episode: Episode, context: EpisodeContext): string | undefined {
+  const actions = omitContactChanges(episode.actions);
   const isNamed = actions.length <= 2 && listOwnCommands(actions).length === actions.length;
-  if (isNamed || (nameActions(actions, context) ?? nameAsOne(actions)) !== undefined) return undefined;
+  if (isNamed || (nameActions(episode.actions, context) ?? nameAsOne(episode.actions)) !== undefined) return undefined;
   const { few, rest } = splitFew(actions, 4);
   return `The actions were: ${few.map(nameCommand).join('; ')}${rest > 0 ? `; and ${countOf(rest)} more` : ''}.`;
 }

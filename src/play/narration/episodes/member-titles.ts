@@ -1,13 +1,17 @@
 import { listed } from '../../../core/base/text.ts';
 import { isJoint, membersOf, type NodeId } from '../../../core/raft/types.ts';
 import type { Excerpt } from '../../../core/timeline/export/excerpt.ts';
-import { type Fact, listFacts } from '../facts/fact.ts';
+import { type Fact, type FactOf, listFacts } from '../facts/fact.ts';
 import { listNodes, nameNode } from '../names/report-names.ts';
 import { listChanged } from '../words/membership-words.ts';
 
+export function listMemberChanges(facts: readonly Fact[]): readonly FactOf<'configuration'>[] {
+  return listFacts(facts, 'configuration').filter((change) => listChanged(change).length > 0);
+}
+
 /** Names a change of members by its configurations. A result is named only once it is committed. */
 export function nameMemberChange(facts: readonly Fact[], source: Pick<Excerpt, 'provenance'>): string | undefined {
-  const changes = listFacts(facts, 'configuration').filter((change) => listChanged(change).length > 0);
+  const changes = listMemberChanges(facts);
   const from = changes[0]?.from;
   if (from === undefined) return undefined;
   const to = changes.filter((change) => change.isCommitted && !isJoint(change.to)).at(-1)?.to;
