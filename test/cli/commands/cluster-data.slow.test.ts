@@ -198,7 +198,7 @@ describe('whitewater cluster that has grown from one node', () => {
         return /clusterId|has an empty disk/.test(text) ? text : undefined;
       });
       // Only a node that was started with --join suggests the addition first.
-      expect(status).toContain('Run whitewater member add n1, or whitewater member replace n1');
+      expect(status).toContain('run whitewater member add n1, or whitewater member replace n1');
       await again.end();
     }
   });

@@ -144,8 +144,9 @@ export class ClusterAdmission {
       const command = members.includes(this.#id)
         ? `${replace}, or ${add} if the cluster was recovered or restored`
         : `${add}, or ${replace} if it was a member before`;
+      // The admission can be on its way, for example from a first member that has created the cluster a moment earlier.
       return this.#wait(
-        `${this.#id} has an empty disk and waits until cluster ${name} admits it. Run ${command}. If a majority has lost its disks, use whitewater recover.`,
+        `${this.#id} has an empty disk and waits until cluster ${name} admits it. If it keeps waiting, run ${command}. If a majority has lost its disks, use whitewater recover.`,
         true,
       );
     }

@@ -121,6 +121,16 @@ describe('A node with an empty disk', () => {
     expect(admission.identity).toEqual(empty);
   });
 
+  it('advises a command only if it keeps waiting, because a faster first member can still admit it', async () => {
+    const faster = identityOf('n2', { clusterId: 'ours' });
+    const { admission } = createNode(empty, [faster]);
+    await admission.start();
+    expect(admission.waiting).toContain('If it keeps waiting, run whitewater member replace n1');
+    admission.onAdmission(faster, { clusterId: 'ours', created });
+    await nextTurn();
+    expect(admission.waiting).toBeUndefined();
+  });
+
   it('creates a cluster from the disks of the first members alone', async () => {
     const { admission } = createNode(empty, [identityOf('n2'), identityOf('n3')]);
     await admission.start();
