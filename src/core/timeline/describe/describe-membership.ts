@@ -74,7 +74,7 @@ function explainRefusal(
         : `a joint configuration is in force and cannot be committed${because}`,
     'not-in-joint': 'no joint configuration is in force',
     'no-such-member': `${subject} is not a member`,
-    'nothing-changes': change.type === 'replace' ? `${subject} has the disk that the cluster knows` : role,
+    'nothing-changes': change.type === 'replace' ? `the leader knows of no new disk of ${subject}` : role,
     'no-majority-answers': missing
       ? describeLostMajority(missing, nameOf, remedy)
       : 'the voters that answer would not be a majority after it',

@@ -147,7 +147,7 @@ describe('A membership change', () => {
     expect(await refusal(young.addNode())).toBe('No leader. Only a leader can change the membership.');
     const { cluster } = await createSettledCluster();
     expect(await refusal(cluster.addNode({ node: 'n2' }))).toBe('n2 has that role already.');
-    expect(await refusal(cluster.replaceNode('n2'))).toBe('n2 has the disk that the cluster knows.');
+    expect(await refusal(cluster.replaceNode('n2'))).toBe('The leader knows of no new disk of n2.');
     expect(await refusal(cluster.removeNode('n9'))).toBe('n9 is not a node of this cluster: it has n1 to n3.');
     expect(await refusal(cluster.addNode({ node: 'x' }))).toMatch(/must be a node such as n1/);
     expect(await refusal(cluster.changeMembers([]))).toBe('No voter would be left.');
