@@ -39,8 +39,10 @@ export interface RealNode {
   readonly isRemoved?: boolean;
   /** True for a member that another program has started. Its process and its links cannot be changed. */
   readonly isStartedElsewhere?: boolean;
-  /** True while it is silent and has not confirmed a heal. Its links count as cut until then. */
+  /** True while it is silent, can hold a cut, and has not confirmed its heal. Its links count as cut until then. */
   readonly awaitsHeal?: true;
+  /** Set with `awaitsHeal`: the nodes at the other end of the links whose heals this page will send. */
+  readonly keptHeals?: readonly NodeId[];
   readonly isConnected: boolean;
   readonly roundTripUs: number | undefined;
   /** The round trips that it has measured to its peers. */

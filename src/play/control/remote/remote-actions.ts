@@ -1,8 +1,8 @@
 import { NOT_BY_HAND } from '../../../core/timeline/input/not-by-hand.ts';
 import type { NodeId } from '../../../core/raft/types.ts';
-import { type Action, type DirectedLink, isProcessAction } from '../../../core/timeline/run/action.ts';
-import { CLIENTS, linksOfKeys } from '../../../core/timeline/run/links.ts';
-import { changeWorld, type World } from '../../../core/timeline/run/world.ts';
+import { type Action, isProcessAction } from '../../../core/timeline/run/action.ts';
+import { CLIENTS } from '../../../core/timeline/run/links.ts';
+import type { World } from '../../../core/timeline/run/world.ts';
 import { ClusterError } from '../cluster-error.ts';
 import { createNonce, type UnsupportedCommands } from '../../../adapter/protocol/attach-protocol.ts';
 import type { HostedLink } from './hosted-link.ts';
@@ -108,7 +108,7 @@ export class RemoteActionDispatcher {
       case 'heal':
       case 'isolate':
       case 'split':
-        return this.#changeCuts(action, command);
+        return this.#nodes.changeCuts(command, (node, part) => this.#execute(node, part, command));
       case 'set-links':
         return this.#setLinks(action, command);
       default:
@@ -150,20 +150,6 @@ export class RemoteActionDispatcher {
     if (action.type !== 'revive' && action.type !== 'restart') this.#nodes.recordAction(action, undefined, command);
   }
 
-  async #changeCuts(action: Action, command: CommandTag): Promise<void> {
-    const world = this.#world();
-    const wanted = this.#nodes.withWaitingHeals(world);
-    const cut = linksOfKeys([...changeWorld(wanted, action, 0).cuts].filter((key) => !wanted.cuts.has(key)));
-    // A heal that waits can be that of another page, which may close before its node returns.
-    const after = changeWorld(world, action, 0);
-    const healed = linksOfKeys([...world.cuts].filter((key) => !after.cuts.has(key)));
-    if (action.type === 'heal') this.#nodes.keepOppositeHeals(action, healed);
-    await Promise.all([
-      ...this.#tellSenders(command, cut, (links) => ({ type: 'cut', links })),
-      ...this.#tellSenders(command, healed, (links) => ({ type: 'heal', links })),
-    ]);
-  }
-
   async #setLinks(action: Extract<Action, { readonly type: 'set-links' }>, command: CommandTag): Promise<void> {
     const { links, quality } = action;
     const world = this.#world();
@@ -173,28 +159,17 @@ export class RemoteActionDispatcher {
         ? { ...action, links: world.nodes.flatMap((to) => (to === from ? [] : [{ from, to }])) }
         : action;
     if (links === undefined) await Promise.all(running.map((node) => this.#execute(node, forAll(node), command)));
-    else await Promise.all(this.#tellSenders(command, links, (own) => ({ type: 'set-links', links: own, quality })));
-  }
-
-  /** The sender of a link carries out its faults. If that node is down, the page keeps them until it starts. */
-  #tellSenders(
-    command: CommandTag,
-    links: readonly DirectedLink[],
-    actionFor: (links: readonly DirectedLink[]) => Action,
-  ): readonly Promise<void>[] {
-    const world = this.#world();
-    return [...new Set(links.map(({ from }) => from))].map(async (sender) => {
-      const own = links.filter(({ from }) => from === sender);
-      const action = actionFor(own);
-      const status = world.machines[sender]?.status;
-      const isPaused = status === 'paused' && this.#nodes.isConnected(sender);
-      if (status === 'down') this.#nodes.deferLinkChange(sender, action, command);
-      else if (isPaused && (action.type === 'cut' || action.type === 'heal')) {
-        this.#nodes.changePausedLinks(sender, action.type, own, command);
-      } else if (action.type === 'heal') {
-        await this.#nodes.sendHeal(sender, own, () => this.#execute(sender, action, command));
-      } else await this.#execute(sender, action, command);
-    });
+    else {
+      // The sender of a link carries out its faults.
+      const senders = [...new Set(links.map(({ from }) => from))];
+      await Promise.all(
+        senders.map(async (sender) => {
+          const own = { type: 'set-links', links: links.filter(({ from }) => from === sender), quality } as const;
+          if (running.includes(sender)) await this.#execute(sender, own, command);
+          else this.#nodes.recordAction(own, undefined, command);
+        }),
+      );
+    }
   }
 
   #world(): World {

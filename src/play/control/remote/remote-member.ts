@@ -163,7 +163,7 @@ export class RemoteMember {
       onFaultsRequest: () => this.#reportFaults(),
       onProblem: onFailure,
       onFailure: (message) => {
-        if (nodes.ownNode === node) nodes.recordAction({ type: 'crash', node, reason: message });
+        if (nodes.ownNode === node) nodes.recordOwnAction({ type: 'crash', node, reason: message });
         if (this.#member === undefined) return;
         if (performance.now() - this.#startedMs > MAX_RESTART_MS) this.#restartMs = MIN_RESTART_MS;
         this.#handleFailure(this.#member, message);
@@ -187,13 +187,16 @@ export class RemoteMember {
     this.#revival = isDown
       ? { type: 'action', action: { type: 'revive', node }, ...(command && { command }) }
       : undefined;
-    const settings = { config: introduction.config, isSlowMotion: this.#isSlowMotion, cuts: this.#listCuts(node) };
+    const links = nodes.planOwnCuts(node);
+    const cuts = links.length === 0 ? [] : [{ type: 'cut', links } as const];
+    const settings = { config: introduction.config, isSlowMotion: this.#isSlowMotion, cuts };
     try {
       await worker.start(this.#cluster, { ...settings, revival: this.#revival }, how);
     } catch (error) {
       if (error instanceof DataLostError) this.discard(node);
       throw error;
     }
+    for (const cut of cuts) nodes.recordOwnAction(cut);
     clearTimeout(this.#restartTimer);
     this.#member = worker;
     this.#isPaused = false;
@@ -238,19 +241,14 @@ export class RemoteMember {
   #reportFaults(): void {
     const [node, { nodes }] = [this.#node, this.#options];
     if (node === undefined) return;
-    // A node that is starting may run already.
-    if (this.#member === undefined && this.#worker?.isStarting !== true) this.#announce({ type: 'kill', node });
+    // A node that is starting may run already. One that has ended holds no cut.
+    if (this.#member === undefined && this.#worker?.isStarting !== true) return this.#announce({ type: 'kill', node });
     if (this.#member !== undefined && this.#isPaused) this.#announce({ type: 'pause', node });
-    const open = (nodes.world?.nodes ?? []).filter(
-      (to) => to !== node && nodes.world?.cuts.has(linkKey(node, to)) === false,
-    );
-    if (open.length > 0) this.#announce({ type: 'heal', links: open.map((to) => ({ from: node, to })) });
-    for (const action of this.#listCuts(node)) this.#announce(action);
-  }
-
-  #listCuts(node: NodeId): readonly Action[] {
-    const links = this.#options.nodes.listCutsFrom(node);
-    return links.length === 0 ? [] : [{ type: 'cut', links }];
+    const links = (nodes.world?.nodes ?? []).flatMap((to) => (to === node ? [] : { from: node, to }));
+    const cut = links.filter(({ to }) => nodes.world?.cuts.has(linkKey(node, to)));
+    const open = links.filter((link) => !cut.includes(link));
+    if (open.length > 0) this.#announce({ type: 'heal', links: open });
+    if (cut.length > 0) this.#announce({ type: 'cut', links: cut });
   }
 
   #answer(request: TabRequest): Promise<TabResult> {
@@ -295,7 +293,7 @@ export class RemoteMember {
   }
 
   #record(action: Action, command?: CommandTag): void {
-    this.#options.nodes.recordAction(action, undefined, command);
+    this.#options.nodes.recordOwnAction(action, command);
     this.#announce(action, command);
   }
 

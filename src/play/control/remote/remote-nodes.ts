@@ -9,6 +9,7 @@ import type { NodeAddress, PageFrame } from '../../../adapter/protocol/attach-pr
 import { type ContentFrame, NodeConnection, type Frame } from '../../../adapter/protocol/node-connection.ts';
 import { tokenFor } from '../../../adapter/protocol/token-source.ts';
 import { ClusterIdentity } from './nodes/cluster-identity.ts';
+import { CutSender, type Execute } from './nodes/cut-sender.ts';
 import { EventIntake } from './nodes/event-intake.ts';
 import { KnownWorld } from './nodes/known-world.ts';
 import { LinkCuts } from './nodes/link-cuts.ts';
@@ -37,6 +38,7 @@ export class RemoteNodes {
   readonly #contact: PageContact;
   readonly #liveness: NodeLiveness;
   readonly #cuts: LinkCuts;
+  readonly #sender: CutSender;
   readonly #ownTab: OwnTab;
   readonly #otherTabs: OtherTabs;
   readonly #identity: ClusterIdentity;
@@ -60,11 +62,12 @@ export class RemoteNodes {
     this.#identity = new ClusterIdentity(options, known, connections);
     this.#contact = new PageContact(options, known, connections);
     this.#commands = new NodeCommands(options, known, connections, this.#contact);
-    this.#cuts = new LinkCuts(options, known, connections, this.#commands, this.#contact);
-    this.#liveness = new NodeLiveness(options, known, connections, this.#contact, this.#cuts);
+    this.#cuts = new LinkCuts(known, this.#contact, options.nowUs);
+    this.#sender = new CutSender(this.#cuts, known, connections, this.#commands, options.onProblem);
+    this.#liveness = new NodeLiveness(options, known, connections, this.#contact, this.#sender);
     this.#ownTab = new OwnTab();
-    this.#otherTabs = new OtherTabs(known, connections, this.#cuts, this.#ownTab);
-    this.#intake = new EventIntake(options, known, this.#liveness, this.#otherTabs, this.#cuts);
+    this.#otherTabs = new OtherTabs(known, connections, this.#cuts, this.#sender, this.#ownTab);
+    this.#intake = new EventIntake(options, known, this.#liveness, this.#otherTabs, this.#cuts, this.#sender);
     this.introduction = new Promise((resolve, reject) => {
       this.#resolveIntroduction = resolve;
       this.#rejectIntroduction = reject;
@@ -104,13 +107,15 @@ export class RemoteNodes {
     const nodes = this.world?.nodes ?? [];
     return nodes.map((id) => {
       const connection = this.#connections.get(id);
+      const heals = this.#cuts.listWaitingHeals(id);
+      const keptHeals = heals.flatMap(({ to, isOwn }) => (isOwn ? to : []));
       return {
         id,
         address: connection?.address,
         facts: this.#facts.get(id),
         isRemoved: this.#removed.has(id),
         isStartedElsewhere: this.#startedElsewhere.has(id),
-        ...(this.#cuts.awaitsHeal(id) && { awaitsHeal: true }),
+        ...(heals.length > 0 && { awaitsHeal: true, keptHeals }),
         isConnected: connection?.isReady ?? (id === this.#ownTab.member || this.#otherTabs.isActive(id)),
         roundTripUs: connection?.clock.roundTripUs,
         peerRoundTripsMs: connection?.peerRoundTripsMs,
@@ -167,32 +172,25 @@ export class RemoteNodes {
     this.#liveness.updateProcesses(processes);
   }
 
-  listCutsFrom(node: NodeId): readonly DirectedLink[] {
-    return this.#cuts.listCutsFrom(node);
+  /** The cuts with which the worker of this page starts its node. */
+  planOwnCuts(node: NodeId): readonly DirectedLink[] {
+    // A new node holds no cut, and so needs no heal.
+    const { cuts, heals } = this.#cuts.planReturn(node, Infinity);
+    this.#cuts.dropWishes({ type: 'heal', links: heals });
+    return cuts;
   }
 
   withWaitingHeals(world: World): World {
     return this.#cuts.withWaitingHeals(world);
   }
 
-  sendHeal(node: NodeId, links: readonly DirectedLink[], send: () => Promise<void>): Promise<void> {
-    return this.#cuts.sendHeal(node, links, send);
+  changeCuts(command: CommandTag, execute: Execute): Promise<void> {
+    return this.#sender.change(command, execute);
   }
 
-  keepOppositeHeals(heal: Extract<Action, { readonly type: 'heal' }>, healed: readonly DirectedLink[]): void {
-    this.#cuts.keepOppositeHeals(heal, healed);
-  }
-
-  changePausedLinks(node: NodeId, type: 'cut' | 'heal', links: readonly DirectedLink[], command?: CommandTag): void {
-    this.#cuts.changePausedLinks(node, type, links, command);
-  }
-
-  deferLinkChange(node: NodeId, action: Action, command: CommandTag): void {
-    this.#cuts.defer(node, action, command);
-  }
-
+  /** Call just before a paused process resumes. */
   sendHeldCuts(node: NodeId): void {
-    this.#cuts.sendHeldCuts(node);
+    this.#sender.resume(node);
   }
 
   findConnected(excluded?: NodeId): NodeId | undefined {
@@ -218,6 +216,14 @@ export class RemoteNodes {
 
   recordAction(action: Action, atUs?: number, command?: CommandTag): void {
     this.#known.record(action, atUs, command);
+  }
+
+  /** Records what the node in this page has done. */
+  recordOwnAction(action: Action, command?: CommandTag): void {
+    const hasRun = 'node' in action && this.world?.machines[action.node]?.status !== 'down';
+    if (hasRun && (action.type === 'kill' || action.type === 'crash')) this.#cuts.noteHeldUntilNow(action.node);
+    this.#known.record(action, undefined, command);
+    if (action.type === 'cut' || action.type === 'heal') this.#cuts.noteReported(action, command);
   }
 
   /** The nodes that the worker of this page's node dials. */
@@ -275,7 +281,7 @@ export class RemoteNodes {
       watch: this.#contact.watch,
       isWorthDialling: () => this.#liveness.mayRun(connection.node ?? expected ?? ''),
       onCurrent: () => this.#contact.noteCurrent(connection.node),
-      onReported: () => this.#cuts.endReport(connection.node ?? ''),
+      onReported: () => this.#sender.restore(connection.node ?? '', connection.attachedUs),
       onBadFrame: report,
       onFrame: (frame) => {
         if (!this.#connections.isClosed) this.#handleFrame(connection, expected, frame);
@@ -357,7 +363,6 @@ export class RemoteNodes {
     if (this.#options.hosted === undefined) this.#addAddresses(nodes);
     if (this.world?.machines[node]?.status === 'down') this.#liveness.recordReturn(node, attachedUs);
     this.#resolveIntroduction({ cluster, config, unsupported });
-    this.#cuts.restore(node, connection);
   }
 
   #addAddresses(nodes: readonly NodeAddress[]): void {

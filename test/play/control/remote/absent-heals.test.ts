@@ -271,7 +271,8 @@ it('a page that lost all nodes before its heal sends it', async () => {
 it('a cut that a page finds on a returning node is not told as an action', async () => {
   const [a, b] = [await open('a'), await open('b')];
   await hide([nodes[2]], ['a']);
-  await b.act(isolate);
+  // No other node reports this command.
+  await b.act({ type: 'cut', links: [{ from: 'n3', to: 'n1' }] });
   await hide([nodes[2]], []);
-  expect([await a.read(), await a.countToldCuts()]).toEqual([{ cuts: 4, waiting: [] }, 0]);
+  expect([await a.read(), await a.countToldCuts()]).toEqual([{ cuts: 1, waiting: [] }, 0]);
 });

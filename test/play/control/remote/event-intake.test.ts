@@ -19,7 +19,7 @@ it('the node of this page is in sight, although the stream of an earlier node of
     updateConfiguration: () => undefined,
     noteLate: () => undefined,
   } as never;
-  const intake = new EventIntake(options, known, unused, unused, unused);
+  const intake = new EventIntake(options, known, unused, unused, unused, unused);
   const isHidden = (): boolean => isOutOfSight(fold(initialView(defaultRunConfig), events), 'n1');
 
   intake.add('n1', [{ atUs: 0, actor: 'n1', event: { type: 'timer-set', deadlineUs: 0 } }]);

@@ -2,7 +2,10 @@ import type { NodeId } from '../../../../core/raft/types.ts';
 import type { EventBody, TimelineEvent } from '../../../../core/timeline/events/event.ts';
 import type { NodeConnection } from '../../../../adapter/protocol/node-connection.ts';
 import { mapTimes } from '../../../../adapter/protocol/event-moments.ts';
+import { performerOf } from '../../../../adapter/protocol/performer.ts';
+import { isLinkAction } from '../../../../core/driver/fault-layer.ts';
 import type { KnownWorld } from './known-world.ts';
+import type { CutSender } from './cut-sender.ts';
 import type { LinkCuts } from './link-cuts.ts';
 import type { NodeLiveness } from './node-liveness.ts';
 import type { OtherTabs } from './other-tabs.ts';
@@ -13,6 +16,8 @@ import type { RemoteNodesOptions } from './options.ts';
 const MAX_WORKER_LAG_US = 1_000_000;
 /** The first events of a connection are always older than it, by its latency. Beyond this, it starts with a backlog of late events. */
 const MAX_FIRST_WAIT_US = 50_000;
+/** The times of one event differ by less than this if two nodes pass it on. */
+const MAX_RELAY_DOUBT_US = 250_000;
 
 /** Moves the nodes' events to the page's clock, and passes on what they reveal about processes, tabs and links. */
 export class EventIntake {
@@ -26,6 +31,8 @@ export class EventIntake {
   #workerNode: NodeId | undefined;
   /** When each node's last connection with a backlog began. */
   readonly #backlogsUs = new Map<NodeId, number>();
+  /** The newest event of each node in another tab, and the node that has passed it on. */
+  readonly #newestOfTabs = new Map<NodeId, { readonly relay: NodeId; readonly atUs: number }>();
 
   constructor(
     options: RemoteNodesOptions,
@@ -33,6 +40,7 @@ export class EventIntake {
     liveness: NodeLiveness,
     otherTabs: OtherTabs,
     cuts: LinkCuts,
+    sender: CutSender,
   ) {
     this.#options = options;
     this.#known = known;
@@ -46,7 +54,7 @@ export class EventIntake {
       onChange: (node, state) => {
         // The marks of this page's own node come through other nodes, but its events do not.
         if (state === 'live' || node !== this.#workerNode) known.hearing.change(node, state, known.nowUs());
-        if (state === 'late') cuts.noteLate(node);
+        if (state === 'late') sender.noteLate(node);
       },
     });
   }
@@ -79,6 +87,7 @@ export class EventIntake {
         reported.type === 'action' ? this.#known.toEvent(reported.action, connection, reported.command) : reported;
       const isRelayed = actor !== node && actor !== 'cluster';
       if (isRelayed && !this.#otherTabs.includes(actor)) continue;
+      if (this.#isOvertaken(actor, event, node, toOwnTime(atUs))) continue;
       if (actor === 'cluster' && !this.#applyReportedAction(event)) continue;
       const stream = isRelayed ? actor : node;
       const converted = streams.get(stream) ?? [];
@@ -117,6 +126,17 @@ export class EventIntake {
     }
   }
 
+  /** A relay that was paused passes on old events of a tab, which has found another relay since. Its old cuts and heals no longer hold. */
+  #isOvertaken(actor: string, event: EventBody, relay: NodeId, atUs: number): boolean {
+    const isOnLinks = event.type === 'action' && isLinkAction(event.action);
+    const node = isOnLinks ? performerOf(event.action) : actor;
+    if (node === undefined || node === relay || node === 'cluster') return false;
+    const newest = this.#newestOfTabs.get(node);
+    if (newest !== undefined && newest.relay !== relay && atUs < newest.atUs - MAX_RELAY_DOUBT_US) return isOnLinks;
+    this.#newestOfTabs.set(node, { relay, atUs });
+    return false;
+  }
+
   /** An earlier node of that name may have had a stream. */
   #restartStream(node: NodeId): void {
     this.progress.forget(node);
@@ -131,8 +151,7 @@ export class EventIntake {
     if (!this.#known.applyReported(action)) return false;
     this.#otherTabs.noteAction(action);
     const hasChanged = this.#known.world !== before;
-    const isOnLinks = action.type === 'cut' || action.type === 'heal';
-    if (isOnLinks && before !== undefined) this.#cuts.noteReported(action, before, event.command);
+    if (action.type === 'cut' || action.type === 'heal') this.#cuts.noteReported(action, event.command);
     return hasChanged;
   }
 }

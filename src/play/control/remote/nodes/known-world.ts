@@ -17,11 +17,17 @@ import type { NodeConnection } from '../../../../adapter/protocol/node-connectio
 import type { RemoteNodesOptions } from './options.ts';
 import type { CommandTag } from '../../../../core/timeline/events/command-tag.ts';
 
+function isStop(action: Action): action is Extract<Action, { readonly type: 'kill' | 'crash' | 'pause' }> {
+  return action.type === 'kill' || action.type === 'crash' || action.type === 'pause';
+}
+
 /** The processes and links of a real cluster, as far as the page knows them. */
 export class KnownWorld {
   /** When the page attached, microseconds since 1970. */
   readonly startedUs: number;
   readonly hearing: Hearing;
+  /** Called after a node has stopped or become unreachable. */
+  onStop: () => void = () => undefined;
   #world: World | undefined;
   readonly #initialState = new InitialState();
   /** The tag of each node's change of address, until the node returns. */
@@ -68,6 +74,7 @@ export class KnownWorld {
     // The page misses the events of a started node until it connects. That matters once the node can have won an election.
     const isUnheard = action.type === 'revive' && this.nowUs() - atUs >= this.firstElectionUs;
     if (isUnheard) this.hearing.noteUnheardStart(action.node, atUs);
+    if (isStop(action)) this.onStop();
   }
 
   /** A machine announces the new address of its node, and then restarts the node there. A paused node restarts when it is resumed. */
@@ -95,6 +102,7 @@ export class KnownWorld {
     if (isProcessAction(action) && !validateAction(this.#world, action).possible) return false;
     this.#followHearing(action, this.nowUs());
     this.#world = changeWorld(this.#world, action, this.nowUs());
+    if (isStop(action)) this.onStop();
     return true;
   }
 
@@ -108,9 +116,7 @@ export class KnownWorld {
   #followHearing(action: Action, atUs: number): void {
     const { hearing } = this;
     if (action.type === 'crash' && action.isUnreachable === true) return hearing.change(action.node, 'lost', atUs);
-    if (action.type === 'kill' || action.type === 'crash' || action.type === 'pause') {
-      hearing.noteStop(action.node, atUs);
-    }
+    if (isStop(action)) hearing.noteStop(action.node, atUs);
     if (action.type === 'start-node') hearing.noteAdded(action.node, atUs);
     if (action.type === 'revive' && !regainsContact(action, this.#world)) hearing.endStream(action.node);
   }

@@ -1,251 +1,231 @@
 import type { NodeId } from '../../../../core/raft/types.ts';
 import type { Action, DirectedLink } from '../../../../core/timeline/run/action.ts';
-import { linksOfKeys } from '../../../../core/timeline/run/links.ts';
+import { linkKey, linksAmong, linksOfKeys } from '../../../../core/timeline/run/links.ts';
 import { changeWorld, type World } from '../../../../core/timeline/run/world.ts';
-import { createNonce } from '../../../../adapter/protocol/attach-protocol.ts';
-import type { NodeConnection } from '../../../../adapter/protocol/node-connection.ts';
-import { errorMessage } from '../../../../core/base/errors.ts';
-import { HeldCuts } from './held-cuts.ts';
+import { type CommandTag, RecentCommands } from '../../../../core/timeline/events/command-tag.ts';
 import type { KnownWorld } from './known-world.ts';
-import type { NodeCommands } from './node-commands.ts';
-import type { NodeConnections } from './node-connections.ts';
-import type { RemoteNodesOptions } from './options.ts';
 import type { PageContact } from './page-contact.ts';
-import { WaitingHeals } from './waiting-heals.ts';
-import type { CommandTag } from '../../../../core/timeline/events/command-tag.ts';
+import { type KnownLink, planReturn } from './plan-return.ts';
+
+export type CutOrHeal = Extract<Action, { readonly type: 'cut' | 'heal' }>;
+
+export interface LinkChanges {
+  readonly cuts: readonly DirectedLink[];
+  readonly heals: readonly DirectedLink[];
+}
 
 /**
- * Keeps the cuts and heals of links in force while their nodes pause, restart or are out of reach.
+ * The page's knowledge of the cuts of a real cluster. It sends nothing: `CutSender` does.
  *
- * The sender of a link holds its cut. A process that ends forgets it, so the page cuts the link again when the node returns. A node that
- * is only unreachable keeps it, so a heal waits for that node, and the link stays cut in the timeline. Every page sees in the tags of
- * commands what the others have asked for. So no page cuts again what another has healed, or heals what another has cut since.
- * A page that lost all nodes has missed such commands. It sends nothing, and believes the node's report.
+ * The sender of a link holds its cut. For each link, the page keeps what that node has last reported, and the last wish of a person
+ * that the node has not confirmed. A command of another page counts like one of this page, from the first report that has its tag.
+ *
+ * The timeline shows what the nodes report. A node that is down, paused or away is silent, so the page records its part: a cut at once,
+ * and a heal if the node cannot hold that cut. Each method leaves the timeline in that state, so they can be called in any order.
  */
 export class LinkCuts {
-  readonly #heldCuts = new HeldCuts();
-  readonly #waitingHeals = new WaitingHeals();
-  /** The command that last cut links of each node while that node could not be told. */
-  readonly #deferred = new Map<NodeId, CommandTag | undefined>();
-  /** The cuts of each returning node that have ended, unless its report has them. */
-  readonly #doubted = new Map<NodeId, readonly DirectedLink[]>();
-  /** The heals that were sent, and whose commands wait for an answer. */
-  readonly #unanswered = new Set<{ readonly node: NodeId; readonly stopWaiting: () => void }>();
-  readonly #options: RemoteNodesOptions;
+  readonly #links = new Map<string, KnownLink>();
+  /** The nodes that have reported their cuts to this page. */
+  readonly #heard = new Set<NodeId>();
+  /** The actions of each command that are noted already, as JSON. Each node reports its part, and a late part must not undo a newer command. */
+  readonly #noted = new RecentCommands<readonly string[] | 'own'>();
   readonly #known: KnownWorld;
-  readonly #connections: NodeConnections;
-  readonly #commands: NodeCommands;
   readonly #contact: PageContact;
+  readonly #nowUs: () => number;
 
-  constructor(
-    options: RemoteNodesOptions,
-    known: KnownWorld,
-    connections: NodeConnections,
-    commands: NodeCommands,
-    contact: PageContact,
-  ) {
-    this.#options = options;
+  constructor(known: KnownWorld, contact: PageContact, nowUs: () => number) {
     this.#known = known;
-    this.#connections = connections;
-    this.#commands = commands;
     this.#contact = contact;
+    this.#nowUs = nowUs;
+    known.onStop = () => this.settle();
   }
 
   /** The links as people have asked for them, as if each waiting heal had arrived. */
   withWaitingHeals(world: World): World {
-    const links = this.#waitingHeals.list();
+    const links = this.#list().filter((link) => this.#get(link).wish?.type === 'heal');
     return links.length === 0 ? world : changeWorld(world, { type: 'heal', links }, 0);
   }
 
-  awaitsHeal(node: NodeId): boolean {
-    const isSilent = this.#isUnreachable(node) || this.#known.hearing.isLate(node);
-    return isSilent && this.#waitingHeals.list().some(({ from }) => from === node);
+  /** The heals that a node has not confirmed, while it is silent and can hold their cuts. `isOwn`: this page will send it. */
+  listWaitingHeals(node: NodeId): readonly { readonly to: NodeId; readonly isOwn: boolean }[] {
+    if (!this.#isSilent(node) || this.#hasEnded(node)) return [];
+    return this.#list(node).flatMap((link) => {
+      const { wish } = this.#get(link);
+      if (wish?.type !== 'heal' || wish.page === 'none' || !this.#canHold(link)) return [];
+      return wish.askedUs < this.#contact.findWatchStartUs() ? [] : { to: link.to, isOwn: wish.page === 'this' };
+    });
   }
 
-  listCutsFrom(node: NodeId): readonly DirectedLink[] {
-    return linksOfKeys([...(this.#known.world?.cuts ?? [])]).filter(({ from }) => from === node);
+  /** Takes a command of this page. Returns the changes that the senders of its links need, whether or not they run. */
+  ask(command: CommandTag): LinkChanges {
+    this.noteOwn(command);
+    return this.#noteCommand(command, 'this');
   }
 
-  /** Takes a change of the links of a node that is down or unreachable. */
-  defer(node: NodeId, action: Action, command?: CommandTag): void {
-    if (action.type === 'cut') {
-      this.#deferred.set(node, command);
-      this.#waitingHeals.drop(action.links);
+  /** The reports of a command of this page tell it no new wish. */
+  noteOwn(command: CommandTag): void {
+    this.#noted.set(command, 'own');
+  }
+
+  /** Call when a paused node will read this heal before it sends again. The timeline need not wait for it. */
+  noteQueued(links: readonly DirectedLink[], command: CommandTag): void {
+    for (const link of links) this.#set(link, { heldUs: undefined });
+    this.settle(command);
+  }
+
+  /** Call when a node has refused that change, or does not need it. */
+  dropWishes({ type, links = [] }: CutOrHeal): void {
+    for (const link of links) if (this.#get(link).wish?.type === type) this.#set(link, { wish: undefined });
+  }
+
+  /** Takes a cut or a heal that a node has reported, after the timeline has it. */
+  noteReported(action: CutOrHeal, command?: CommandTag): void {
+    for (const link of action.links ?? []) {
+      this.#heard.add(link.from);
+      this.#set(link, { heldUs: action.type === 'cut' ? this.#nowUs() : undefined });
     }
-    if (action.type === 'heal' && this.#isUnreachable(node)) {
-      this.#waitingHeals.add(action.links ?? [], this.#options.nowUs());
-    } else this.#known.record(action, undefined, command);
+    if (command !== undefined) this.#follow(command);
+    this.dropWishes(action);
+    this.settle(command);
+  }
+
+  /** Call when the node in this page stops. It has held its cuts until now, also while the page was out of touch. */
+  noteHeldUntilNow(node: NodeId): void {
+    for (const link of this.#list(node)) {
+      if (this.#get(link).heldUs !== undefined) this.#set(link, { heldUs: this.#nowUs() });
+    }
+  }
+
+  /** Call when a node has left the cluster. A new one can get its name. */
+  forget(node: NodeId): void {
+    this.#heard.delete(node);
+    for (const { from, to } of this.#list()) if (from === node || to === node) this.#links.delete(linkKey(from, to));
   }
 
   /**
-   * Sends a heal. Resolves when its node has answered, or when the page no longer waits for that node's stream: the page learns only
-   * some seconds later whether the node has gone. Rejects if the node refuses the heal before that. A later refusal is a problem.
+   * Returns what a node gets that has returned. `reportUs` is the start of the report in which it has named all its cuts. It is undefined
+   * if that report is still to come. `hasDroppedHeal`: the node may hold a cut whose heal this page no longer sends.
    */
-  sendHeal(node: NodeId, links: readonly DirectedLink[], send: () => Promise<void>): Promise<void> {
-    const delivery = this.#deliverHeal(node, links, send);
-    const silence = new Promise<void>((resolve) => {
-      const stopWaiting = (): void => {
-        resolve();
-        delivery.catch((error: unknown) => this.#options.onProblem(errorMessage(error)));
-      };
-      const heal = { node, stopWaiting };
-      const forget = (): boolean => this.#unanswered.delete(heal);
-      this.#unanswered.add(heal);
-      delivery.then(forget, forget);
-    });
-    return Promise.race([delivery, silence]);
-  }
-
-  /** Call while the page goes on without the events of that node. */
-  noteLate(node: NodeId): void {
-    for (const heal of this.#unanswered) {
-      if (heal.node !== node) continue;
-      this.#unanswered.delete(heal);
-      heal.stopWaiting();
+  planReturn(node: NodeId, reportUs: number | undefined): LinkChanges & { readonly hasDroppedHeal: boolean } {
+    const watchStartUs = this.#contact.findWatchStartUs();
+    const [cuts, heals]: [DirectedLink[], DirectedLink[]] = [[], []];
+    let hasDroppedHeal = false;
+    for (const link of this.#list(node)) {
+      const known = this.#get(link);
+      const isHeld = reportUs !== undefined && (known.heldUs ?? -Infinity) >= reportUs;
+      const heldUs = isHeld || reportUs === undefined ? known.heldUs : undefined;
+      const plan = planReturn(known, isHeld, watchStartUs);
+      let { wish } = known;
+      if (plan === 'cut') wish ??= { type: 'cut', askedUs: this.#nowUs() };
+      else if (plan === undefined && wish?.type === 'heal') {
+        hasDroppedHeal ||= wish.page === 'this' && heldUs !== undefined;
+        // The page must not bring that cut back when the node restarts.
+        wish = heldUs !== undefined && wish.askedUs >= watchStartUs ? { ...wish, page: 'none' } : undefined;
+      } else if (plan === undefined) wish = undefined;
+      if (plan !== undefined) (plan === 'cut' ? cuts : heals).push(link);
+      this.#set(link, { heldUs, wish });
     }
+    if (reportUs !== undefined) this.#heard.add(node);
+    this.settle();
+    return { cuts, heals, hasDroppedHeal };
   }
 
-  /** Keeps the heal until its node has answered. If the connection is lost first, the heal waits for that node. */
-  async #deliverHeal(node: NodeId, links: readonly DirectedLink[], send: () => Promise<void>): Promise<void> {
-    this.#waitingHeals.add(links, this.#options.nowUs());
-    try {
-      await send();
-      this.#waitingHeals.drop(links);
-    } catch (error) {
-      const isProcess = this.#connections.has(node);
-      if (isProcess && !this.#connections.isConnected(node)) return;
-      // A tab that does not answer can have gone too.
-      if (isProcess) this.#waitingHeals.drop(links);
-      throw error;
-    }
+  /** Returns the cuts that a node gets when it resumes. A heal that has waited in its socket can still end a cut that it holds. */
+  planResume(node: NodeId): readonly DirectedLink[] {
+    const wished = this.#list(node).filter((link) => this.#get(link).wish?.type === 'cut');
+    const cuts = wished.filter((link) => planReturn(this.#get(link), false, this.#contact.findWatchStartUs()));
+    for (const link of wished) if (!cuts.includes(link)) this.#set(link, { wish: undefined });
+    this.settle();
+    return cuts;
   }
 
-  /** A page does not know the cuts of a node that it has never reached. A heal of both directions is for those too. */
-  keepOppositeHeals(heal: Extract<Action, { readonly type: 'heal' }>, healed: readonly DirectedLink[]): void {
-    const opposite = reverse(healed).filter(({ from }) => this.#isUnreachable(from));
-    const unasked = heal.links === undefined ? [] : without(opposite, heal.links);
-    this.#waitingHeals.add(without(opposite, unasked), this.#options.nowUs());
+  #follow(command: CommandTag): void {
+    const noted = this.#noted.get(command) ?? [];
+    const action = JSON.stringify(command.action);
+    if (noted === 'own' || noted.includes(action)) return;
+    this.#noted.set(command, [...noted, action]);
+    this.#noteCommand(command, 'other');
   }
 
-  #isUnreachable(node: NodeId): boolean {
-    return this.#known.world?.machines[node]?.isUnreachable === true;
-  }
-
-  /** Cuts or heals links of a paused node, which cannot answer. It gets a heal at once, and a cut when it resumes. */
-  changePausedLinks(node: NodeId, type: 'cut' | 'heal', links: readonly DirectedLink[], command?: CommandTag): void {
-    this.defer(node, { type, links }, command);
-    if (type === 'cut') return this.#heldCuts.add(links);
-    this.#heldCuts.drop(links);
-    this.#deliverHeal(node, links, () => this.#commands.execute(node, { type, links }, command)).catch(() => undefined);
-  }
-
-  /** Call when a paused node resumes, or just before. */
-  sendHeldCuts(node: NodeId): void {
-    const links = this.#heldCuts.takeFrom(node);
-    // If the connection ends first, the next one restores them.
-    if (links.length === 0) return;
-    this.#commands.execute(node, { type: 'cut', links }, this.#deferred.get(node)).catch(() => undefined);
-  }
-
-  /** Call when a node has accepted a connection. The report of its cuts follows, and then {@link endReport}. */
-  restore(node: NodeId, { lostUs }: NodeConnection): void {
-    this.#heldCuts.takeFrom(node);
-    const hasKeptWatch = [...this.#connections.byNode].some(
-      ([id, other]) => id !== node && other.isReady && other.attachedUs < lostUs,
-    );
-    const { cuts, heals } = this.#planReturn(node);
-    const sent = hasKeptWatch ? [...cuts, ...heals] : heals;
-    this.#doubted.set(node, without(this.listCutsFrom(node), sent));
-    void this.#send(node, node, hasKeptWatch ? cuts : [], heals).catch((error: unknown) =>
-      this.#options.onProblem(errorMessage(error)),
-    );
-  }
-
-  /** The same for a node in another tab, whose new page has forgotten its cuts. Undefined if there is nothing to send. */
-  restoreTab(node: NodeId, relay: NodeId): Promise<unknown> | undefined {
-    const { cuts, heals } = this.#planReturn(node);
-    return cuts.length + heals.length === 0 ? undefined : this.#send(node, relay, cuts, heals).catch(() => undefined);
-  }
-
-  /** Returns the cuts that no person has asked to heal, and the heals that this page can still send. */
-  #planReturn(node: NodeId): Record<'cuts' | 'heals', readonly DirectedLink[]> {
-    const known = this.listCutsFrom(node);
-    const waiting = this.#waitingHeals.takeFrom(node);
-    const own = waiting.flatMap(({ link, askedUs }) => (askedUs === undefined ? [] : [{ link, askedUs }]));
-    const heals = own.filter(({ askedUs }) => !this.#contact.hasLostAllSince(askedUs)).map(({ link }) => link);
-    if (heals.length < own.length) {
-      this.#options.onProblem(
-        `The heal was not sent to ${node}, because this page lost all nodes meanwhile and cannot know of a newer cut. If its links are still cut, heal them again.`,
-      );
-    }
-    return {
-      cuts: without(
-        known,
-        waiting.map(({ link }) => link),
-      ),
-      heals,
-    };
-  }
-
-  #send(
-    node: NodeId,
-    through: NodeId,
-    cuts: readonly DirectedLink[],
-    heals: readonly DirectedLink[],
-  ): Promise<unknown> {
-    const heal: Action = { type: 'heal', links: heals };
-    return Promise.all([
-      cuts.length > 0 && this.#commands.execute(through, { type: 'cut', links: cuts }, this.#deferred.get(node)),
-      // A command of its own, because the episode of the person's heal has ended without this node.
-      heals.length > 0 &&
-        this.#deliverHeal(node, heals, () =>
-          this.#commands.execute(through, heal, { id: createNonce(), action: heal }),
-        ),
-    ]);
-  }
-
-  /** Call when a node has reported all its cuts. */
-  endReport(node: NodeId): void {
-    const links = this.#doubted.get(node) ?? [];
-    this.#doubted.delete(node);
-    if (links.length > 0) this.#known.record({ type: 'heal', links });
-  }
-
-  /** Takes a cut or a heal that a node has reported. `before` is the world without it. */
-  noteReported(action: Extract<Action, { readonly type: 'cut' | 'heal' }>, before: World, command?: CommandTag): void {
-    const links = action.links ?? [];
-    if (action.type === 'cut') {
-      for (const [node, doubted] of this.#doubted) this.#doubted.set(node, without(doubted, links));
-    }
+  #noteCommand(command: CommandTag, page: 'this' | 'other'): LinkChanges {
     const { world } = this.#known;
-    if (world === undefined || world === before) return;
-    const opposite = reverse(links);
-    if (action.type === 'heal') {
-      this.#waitingHeals.drop(links);
-      // Another page cannot heal a cut that only this page knows, so that ends with the cut in the opposite direction.
-      const held = this.#heldCuts.drop(opposite);
-      if (held.length > 0) this.#known.record({ type: 'heal', links: held }, undefined, command);
-    } else if (command === undefined) this.#waitingHeals.drop(opposite);
-    if (command !== undefined) this.#followCommand(command.action, world);
+    const [cuts, heals]: [DirectedLink[], DirectedLink[]] = [[], []];
+    if (world === undefined) return { cuts, heals };
+    const askedUs = this.#nowUs();
+    const asked = listAskedChanges(world, command.action);
+    const isShown = ({ from, to }: DirectedLink): boolean => world.cuts.has(linkKey(from, to));
+    for (const link of asked.cuts) {
+      const isNew = !isShown(link) || this.#get(link).wish?.type === 'heal';
+      if (isNew) cuts.push(link);
+      if (isNew || this.#isSilent(link.from)) this.#set(link, { wish: { type: 'cut', askedUs } });
+    }
+    for (const link of asked.heals) {
+      const { wish } = this.#get(link);
+      // A node that is away can hold a cut of which this page knows only the opposite direction.
+      const mayBeCut = this.#isSilent(link.from) && isShown({ from: link.to, to: link.from });
+      if (!isShown(link) && wish?.type !== 'cut' && !mayBeCut) continue;
+      heals.push(link);
+      const isOwn = wish?.type === 'heal' && wish.page === 'this';
+      this.#set(link, { wish: { type: 'heal', askedUs, page: isOwn ? 'this' : page } });
+    }
+    this.settle(command);
+    return { cuts, heals };
   }
 
-  /** Notes what a command of any page means for the links of unreachable nodes, which report nothing. */
-  #followCommand(action: Action, world: World): void {
-    const wanted = this.withWaitingHeals(world);
-    const { cuts } = changeWorld(wanted, action, 0);
-    this.#waitingHeals.drop(linksOfKeys([...cuts]));
-    const healed = linksOfKeys([...wanted.cuts].filter((key) => !cuts.has(key)));
-    this.#waitingHeals.add(
-      healed.filter(({ from }) => this.#isUnreachable(from)),
-      undefined,
+  /** Records the part of the silent nodes in the timeline. `command` is the one that asked for it. */
+  settle(command?: CommandTag): void {
+    const shown = this.#known.world?.cuts ?? new Set();
+    const cut = this.#list().filter(
+      (link) =>
+        this.#get(link).wish?.type === 'cut' && this.#isSilent(link.from) && !shown.has(linkKey(link.from, link.to)),
     );
+    const healed = linksOfKeys([...shown]).filter((link) => {
+      const { heldUs, wish } = this.#get(link);
+      return wish === undefined ? heldUs === undefined : wish.type === 'heal' && !this.#canHold(link);
+    });
+    for (const link of healed) this.#set(link, { heldUs: undefined });
+    if (cut.length > 0) this.#known.record({ type: 'cut', links: cut }, undefined, command);
+    if (healed.length > 0) this.#known.record({ type: 'heal', links: healed }, undefined, command);
+  }
+
+  /** A node holds the cuts of its last report, or any if the page has never heard it. */
+  #canHold(link: DirectedLink): boolean {
+    return !this.#hasEnded(link.from) && (this.#get(link).heldUs !== undefined || !this.#heard.has(link.from));
+  }
+
+  #isSilent(node: NodeId): boolean {
+    return this.#known.world?.machines[node]?.status !== 'up' || this.#known.hearing.isLate(node);
+  }
+
+  #hasEnded(node: NodeId): boolean {
+    const machine = this.#known.world?.machines[node];
+    return machine?.status === 'down' && machine.isUnreachable !== true;
+  }
+
+  #list(sender?: NodeId): readonly DirectedLink[] {
+    return linksOfKeys([...this.#links.keys()]).filter(({ from }) => from === (sender ?? from));
+  }
+
+  #get({ from, to }: DirectedLink): KnownLink {
+    return this.#links.get(linkKey(from, to)) ?? {};
+  }
+
+  #set(link: DirectedLink, change: KnownLink): void {
+    const known = { ...this.#get(link), ...change };
+    const key = linkKey(link.from, link.to);
+    if ((known.heldUs ?? known.wish) === undefined) this.#links.delete(key);
+    else this.#links.set(key, known);
   }
 }
 
-function without(links: readonly DirectedLink[], others: readonly DirectedLink[]): readonly DirectedLink[] {
-  return links.filter((link) => !others.some(({ from, to }) => from === link.from && to === link.to));
-}
-
-function reverse(links: readonly DirectedLink[]): readonly DirectedLink[] {
-  return links.map(({ from, to }) => ({ from: to, to: from }));
+/** The links that an action cuts and those that it heals, whatever their state. A split does both. */
+function listAskedChanges(world: World, action: Action): LinkChanges {
+  const all = [...new Set([...linksAmong(world.nodes).map(({ from, to }) => linkKey(from, to)), ...world.cuts])];
+  const cutsAfter = (cuts: readonly string[]): ReadonlySet<string> =>
+    changeWorld({ ...world, cuts: new Set(cuts) }, action, 0).cuts;
+  const [cut, kept] = [cutsAfter([]), cutsAfter(all)];
+  return {
+    cuts: linksOfKeys(all.filter((key) => cut.has(key))),
+    heals: linksOfKeys(all.filter((key) => !kept.has(key))),
+  };
 }

@@ -2,7 +2,7 @@ import type { NodeId } from '../../../../core/raft/types.ts';
 import { LifeSigns } from './life-signs.ts';
 import type { NodeConnection, Frame } from '../../../../adapter/protocol/node-connection.ts';
 import type { KnownWorld } from './known-world.ts';
-import type { LinkCuts } from './link-cuts.ts';
+import type { CutSender } from './cut-sender.ts';
 import type { NodeConnections } from './node-connections.ts';
 import type { PageContact } from './page-contact.ts';
 import type { RemoteNodesOptions } from './options.ts';
@@ -39,20 +39,20 @@ export class NodeLiveness {
   readonly #known: KnownWorld;
   readonly #connections: NodeConnections;
   readonly #contact: PageContact;
-  readonly #cuts: LinkCuts;
+  readonly #sender: CutSender;
 
   constructor(
     options: RemoteNodesOptions,
     known: KnownWorld,
     connections: NodeConnections,
     contact: PageContact,
-    cuts: LinkCuts,
+    sender: CutSender,
   ) {
     this.#options = options;
     this.#known = known;
     this.#connections = connections;
     this.#contact = contact;
-    this.#cuts = cuts;
+    this.#sender = sender;
   }
 
   /** True if no node runs, and a parent process says so. */
@@ -88,7 +88,7 @@ export class NodeLiveness {
       else this.#starts.delete(node);
       // It counts as up when it is connected.
       if (status === 'up') this.#connections.get(node)?.retryNow();
-      if (status === 'up') this.#cuts.sendHeldCuts(node);
+      if (status === 'up' && known === 'paused') this.#sender.resume(node);
       // A node that was only unreachable is now known to be down.
       if (known === undefined || (known === status && status !== 'down')) continue;
       // The page had lost its machine.

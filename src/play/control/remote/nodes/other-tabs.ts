@@ -2,6 +2,7 @@ import { type Configuration, membersOf, type NodeId } from '../../../../core/raf
 import type { Action } from '../../../../core/timeline/run/action.ts';
 import { describeLostTab } from '../../../../adapter/protocol/tab-requests.ts';
 import type { KnownWorld } from './known-world.ts';
+import type { CutSender } from './cut-sender.ts';
 import type { LinkCuts } from './link-cuts.ts';
 import type { NodeConnections } from './node-connections.ts';
 import { DISCONNECT_GRACE_MS } from './node-liveness.ts';
@@ -23,12 +24,14 @@ export class OtherTabs {
   readonly #known: KnownWorld;
   readonly #connections: NodeConnections;
   readonly #cuts: LinkCuts;
+  readonly #sender: CutSender;
   readonly #ownTab: OwnTab;
 
-  constructor(known: KnownWorld, connections: NodeConnections, cuts: LinkCuts, ownTab: OwnTab) {
+  constructor(known: KnownWorld, connections: NodeConnections, cuts: LinkCuts, sender: CutSender, ownTab: OwnTab) {
     this.#known = known;
     this.#connections = connections;
     this.#cuts = cuts;
+    this.#sender = sender;
     this.#ownTab = ownTab;
   }
 
@@ -56,6 +59,8 @@ export class OtherTabs {
   /** Takes an action that a node has reported. */
   noteAction(action: Action): void {
     if (action.type === 'crash' && this.#activeTabs.delete(action.node)) this.removeFormerTabs();
+    // Its next event is then a return, at which it gets the changes of its links.
+    if (action.type === 'revive') this.#relays.delete(action.node);
     if (action.type === 'pause' && this.includes(action.node)) this.#activeTabs.add(action.node);
   }
 
@@ -96,11 +101,11 @@ export class OtherTabs {
     const hasLostEvents = isNewRelay && this.#known.hearing.isLate(node);
     if (hasLostEvents) this.#known.recordLostEvents(node);
     this.#relays.set(node, relay);
-    if (this.#activeTabs.has(node) && !hasLostEvents) return isNewRelay;
+    if (this.#activeTabs.has(node) && !isNewRelay) return false;
     this.#activeTabs.add(node);
     this.addNodes([node]);
     this.#known.record({ type: 'revive', node });
-    const restored = this.#cuts.restoreTab(node, relay);
+    const restored = this.#sender.restoreTab(node, relay);
     // The page has missed earlier events, so it needs a state report.
     const askForReport = (): void => void this.#connections.send(relay, { type: 'report-state' });
     if (restored === undefined) askForReport();
@@ -143,5 +148,6 @@ export class OtherTabs {
     this.#activeTabs.delete(node);
     this.#knownTabs.delete(node);
     this.#known.remove(node);
+    this.#cuts.forget(node);
   }
 }

@@ -26,6 +26,8 @@ export class PageContact {
   #absence: { readonly fromUs: number; readonly untilUs: number } | undefined;
   /** When the page last got an answer after it had lost all nodes, microseconds since 1970. */
   #regainedUs = -Infinity;
+  /** When the page last woke, or heard a node after a time without one, microseconds since 1970. */
+  #watchStartUs = -Infinity;
   readonly #options: RemoteNodesOptions;
   readonly #known: KnownWorld;
   readonly #connections: NodeConnections;
@@ -76,11 +78,24 @@ export class PageContact {
 
   noteAnswer(returned?: NodeConnection): void {
     if (this.#hasLostAll(returned)) this.#regainedUs = this.#options.nowUs();
+    if (returned !== undefined && this.#hearsNoNode(returned)) this.#watchStartUs = this.#options.nowUs();
   }
 
-  /** Call it after {@link noteAnswer}. `sinceUs` is in microseconds since 1970. */
-  hasLostAllSince(sinceUs: number): boolean {
-    return this.#regainedUs >= sinceUs;
+  /** Since when the page has kept watch: it was awake, and heard a node. Microseconds since 1970, or Infinity while it hears none. */
+  findWatchStartUs(): number {
+    // A page that has just woken may not have noticed yet.
+    this.watch.check();
+    return this.#hearsNoNode() ? Infinity : this.#watchStartUs;
+  }
+
+  /** A paused node keeps its connection, and reports nothing. So it counts only if no node that may run is out of reach. */
+  #hearsNoNode(returned?: NodeConnection): boolean {
+    const states = [...this.#connections.byNode].map(([id, connection]) => {
+      const { status, isUnreachable = false } = this.#known.world?.machines[id] ?? {};
+      if (connection !== returned && connection.isAttached) return status === 'paused' ? 'paused' : 'heard';
+      return status === 'down' && !isUnreachable ? 'ended' : 'lost';
+    });
+    return !states.includes('heard') && (!states.includes('paused') || states.includes('lost'));
   }
 
   /** Returns true if the page has lost its last node, and no answer has been noted since. `returned` has just answered. */
@@ -93,6 +108,7 @@ export class PageContact {
   }
 
   #handleWake(countedMs: number): void {
+    this.#watchStartUs = this.#options.nowUs();
     const untilUs = this.#known.nowUs();
     this.#absence = { fromUs: Math.max(0, untilUs - Math.round(countedMs * 1_000)), untilUs };
   }
