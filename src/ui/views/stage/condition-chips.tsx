@@ -1,7 +1,6 @@
 import { X } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { listed, listFew } from '../../../core/base/text.ts';
-import type { NodeId } from '../../../core/raft/types.ts';
 import { shownDelay } from '../../../core/timeline/describe/words.ts';
 import { describeQuality } from '../../../core/timeline/describe/describe-action.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
@@ -14,8 +13,8 @@ interface ConditionChipsProps {
   readonly conditions: readonly LinkCondition[];
   readonly disks: readonly DiskCondition[];
   readonly hasManualElections: boolean;
-  /** The silent real nodes that have not confirmed a heal. */
-  readonly unhealed: readonly NodeId[];
+  /** The names of the silent real nodes that have not confirmed a heal. */
+  readonly unhealed: readonly string[];
   /** False on a stage that is only a picture. */
   readonly canEnd: boolean;
 }

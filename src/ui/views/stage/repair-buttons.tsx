@@ -3,19 +3,19 @@ import { type ReactNode, type Ref, useRef } from 'react';
 import { linkKey, linksAmong, sidesOf } from '../../../core/timeline/run/links.ts';
 import type { World } from '../../../core/timeline/run/world.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
+import type { Playground } from '../../state/store.ts';
 import { Button } from '../../widgets/button.tsx';
 import { useReviveAll } from '../actions/use-revive-all.ts';
 import { needsRevival } from './needs-revival.ts';
 import { focusRingFrom } from './use-node-keys.ts';
 
-/** Revive all while stopped nodes leave no quorum, and Heal while links are cut. */
+/** Revive all while stopped nodes leave no quorum, and Heal while a link is cut whose heal this page does not keep already. */
 export function RepairButtons({ healRef }: { readonly healRef: Ref<HTMLButtonElement> }): ReactNode {
   const actions = useActions();
   const world = usePlayground(({ view }) => view.world);
-  const isFile = usePlayground(({ clock }) => clock.file !== undefined);
+  const canHeal = usePlayground(selectCanHeal);
   const reviveAll = useReviveAll(needsRevival);
   const row = useRef<HTMLDivElement>(null);
-  const canHeal = world.cuts.size > 0 && !isFile;
   if (!canHeal && reviveAll === undefined) return null;
   return (
     <div ref={row} className="repair-buttons">
@@ -48,6 +48,12 @@ export function RepairButtons({ healRef }: { readonly healRef: Ref<HTMLButtonEle
       )}
     </div>
   );
+}
+
+function selectCanHeal({ view, clock }: Playground): boolean {
+  if (view.world.cuts.size === 0 || clock.file !== undefined) return false;
+  const kept = clock.real?.nodes.flatMap(({ id, keptHeals = [] }) => keptHeals.map((to) => linkKey(id, to))) ?? [];
+  return kept.length === 0 || [...view.world.cuts].some((key) => !kept.includes(key));
 }
 
 /** Counts the cuts as they are drawn: the borders between sides, and the cut links within a side. */
