@@ -6,7 +6,7 @@ import { sidesOf } from '../../../core/timeline/run/links.ts';
 import { isWaiting } from '../../../core/timeline/run/waiting.ts';
 import { changeWorld, regainsContact } from '../../../core/timeline/run/world.ts';
 import { workingLeader } from '../../../core/timeline/view/membership.ts';
-import { listUnhealedNodes } from '../../account/unhealed-nodes.ts';
+import { listHoldersOfCuts, listUnhealedNodes } from '../../account/unhealed-nodes.ts';
 import type { NotedAction } from './chronicle.ts';
 import { countPairs, tellCutLinks } from './link-names.ts';
 import { findContactChange } from './contact.ts';
@@ -164,7 +164,7 @@ function listTargets({ action, before: { world, messages } }: NotedAction): read
 }
 
 export function wordsOf(
-  { action, before, atUs, command, whole }: ToldAction,
+  { action, before, after, atUs, command, whole }: ToldAction,
   name = (id: NodeId): string => id,
 ): ActionWords {
   if (command?.slowMotion !== undefined) {
@@ -225,8 +225,9 @@ export function wordsOf(
     case 'split':
     case 'heal': {
       const world = changeWorld(before.world, action, atUs);
-      const unhealed = action.type === 'heal' ? listUnhealedNodes(before.world, action) : [];
+      const unhealed = action.type === 'heal' && after !== undefined ? listHoldersOfCuts(after, action) : [];
       if (unhealed.length > 0) return say(`A heal does not reach ${listed(unhealed.map(name))}`);
+      if (action.type === 'heal' && listUnhealedNodes(before.world, action).length > 0) return say(undefined);
       if (world.cuts.size === 0) return say(before.world.cuts.size > 0 ? 'The network is repaired' : undefined);
       if (action.type === 'heal') return say(undefined);
       const sides = [...sidesOf(world)].sort((one, other) => one.length - other.length);

@@ -1,6 +1,7 @@
 import type { RequestOutcome } from '../../../core/kv/client-message.ts';
 import type { Operation } from '../../../core/kv/command.ts';
 import type { Entry, NodeId } from '../../../core/raft/types.ts';
+import type { World } from '../../../core/timeline/run/world.ts';
 import type { CommandTag } from '../../../core/timeline/events/command-tag.ts';
 import { createNoiseTest, type Excerpt, type Row, rowsOf } from '../../../core/timeline/export/excerpt.ts';
 import type { Action } from '../../../core/timeline/run/action.ts';
@@ -21,6 +22,8 @@ export interface NotedAction extends Noted {
   readonly action: Exclude<Action, { readonly type: 'request' }>;
   readonly before: View;
   readonly command?: CommandTag;
+  /** Set for a command that real nodes have carried out: the world after the last of its parts. */
+  readonly after?: World;
 }
 
 export interface NotedRequest extends Stretch {
@@ -230,7 +233,13 @@ export class ChronicleWriter {
   #noteAction(row: Row, noted: NotedAction): void {
     const { actions, cuts } = this.chronicle;
     const whole = this.#parts.see(row);
-    if (whole === 'late') return;
+    const after = row.after.world;
+    if (whole === 'late') {
+      const place = actions.map(({ command }) => command?.id).lastIndexOf(noted.command?.id);
+      const told = actions[place];
+      if (told !== undefined && told.index >= (cuts.at(-1)?.index ?? 0)) actions[place] = { ...told, after };
+      return;
+    }
     actions.push(noted);
     if (typeof whole !== 'object') return;
     const { action, before, indexes } = whole;
@@ -238,7 +247,7 @@ export class ChronicleWriter {
     if (indexes.some((index) => index < (cuts.at(-1)?.index ?? 0))) return;
     const place = actions.findIndex(({ index }) => index === indexes[0]);
     const [first = noted] = takeWhere(actions, ({ index }) => indexes.includes(index));
-    actions.splice(place, 0, { ...first, action, before });
+    actions.splice(place, 0, { ...first, action, before, after });
   }
 
   #openRequest(

@@ -8,7 +8,7 @@ import { findCommittedEnd } from '../../account/copies.ts';
 import { canTalk } from '../../account/network.ts';
 import { hasKeptLead } from '../../account/recent-actions.ts';
 import type { ViewContext } from '../../account/view-context.ts';
-import { listUnhealedNodes } from '../../account/unhealed-nodes.ts';
+import { listHoldersOfCuts, listUnhealedNodes } from '../../account/unhealed-nodes.ts';
 import { ignoresDiskOf } from '../../account/unknown-disk.ts';
 import { isRecent } from '../../account/unseen.ts';
 import { CONTACT_MEANING, explainAction } from '../../../core/timeline/describe/describe-action.ts';
@@ -128,6 +128,8 @@ function tellAction(fact: FactOf<'action'>, now: Now, leader: NodeId): Line | un
   }
   const told = (hosted && tellHosted(now, action, hosted)) ?? tellEffect(now, action, leader);
   if (told !== undefined) return told;
+  // A real node that is paused or silent has not got the heal yet.
+  if (action.type === 'heal' && listHoldersOfCuts(view.world, action).length > 0) return undefined;
   const effect = tellFixedEffect(action.type, action, fact);
   return effect === undefined ? undefined : { text: `${effect}.`, why: [explainAction(action)] };
 }
