@@ -13,8 +13,9 @@ export function useTypeToWrite(input: RefObject<HTMLInputElement | null>): void 
   useEffect(() => {
     const listen = (event: KeyboardEvent): void => {
       const key = shortcutKeyOf(event);
-      if (event.ctrlKey || event.metaKey || event.altKey || !STARTS_LINE.test(key) || isTaken(key, event.target))
+      if (event.ctrlKey || event.metaKey || event.altKey || !STARTS_LINE.test(key) || isTaken(key, event.target)) {
         return;
+      }
       input.current?.focus();
       // A hidden box gets no focus, and the letter remains a shortcut.
       if (document.activeElement === input.current) event.stopPropagation();

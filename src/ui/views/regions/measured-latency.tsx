@@ -16,12 +16,13 @@ interface MeasuredLatencyProps extends Omit<LatencyTablesProps, 'table' | 'isCom
 /** Measures a cluster with regions, and shows the progress and the result. */
 export function MeasuredLatency({ config, warnings, ...shown }: MeasuredLatencyProps) {
   const { report, table } = useLatencyTable(config);
-  if (report.type === 'broken')
+  if (report.type === 'broken') {
     return (
       <p role="alert">
         <Translatable>{report.description}</Translatable>
       </p>
     );
+  }
   const isMeasuring = report.type === 'measuring';
   return (
     <div className="latency" aria-busy={isMeasuring}>
