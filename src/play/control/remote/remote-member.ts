@@ -7,7 +7,7 @@ import { isLinkAction } from '../../../core/driver/fault-layer.ts';
 import { describe } from '../../../core/timeline/describe/describe.ts';
 import { refusalSentence } from '../../../core/timeline/describe/describe-membership.ts';
 import type { ActionEvent } from '../../../core/timeline/events/event.ts';
-import { type Action, isProcessAction } from '../../../core/timeline/run/action.ts';
+import { type Action, type DirectedLink, isProcessAction } from '../../../core/timeline/run/action.ts';
 import { linkKey } from '../../../core/timeline/run/links.ts';
 import type { Seat } from './hosted-link.ts';
 import { DataLostError, type MemberFactory, type MemberStart, NameTakenError, TabMember } from './tab-member.ts';
@@ -196,11 +196,22 @@ export class RemoteMember {
       if (error instanceof DataLostError) this.discard(node);
       throw error;
     }
-    for (const cut of cuts) nodes.recordOwnAction(cut);
+    this.#confirmCuts(worker, links);
     clearTimeout(this.#restartTimer);
     this.#member = worker;
     this.#isPaused = false;
     if (this.#isSlowMotion !== settings.isSlowMotion) worker.setSlowMotion(this.#isSlowMotion);
+  }
+
+  /** The node counts as down while it starts, so the commands of that time have not reached it. */
+  #confirmCuts(worker: TabMember, given: readonly DirectedLink[]): void {
+    const { nodes } = this.#options;
+    const links = nodes.planOwnCuts(worker.name.node);
+    const healed = given.filter(({ to }) => !links.some((link) => link.to === to));
+    if (healed.length > 0) void worker.ask({ type: 'action', action: { type: 'heal', links: healed } });
+    if (links.length === 0) return;
+    void worker.ask({ type: 'action', action: { type: 'cut', links } });
+    nodes.recordOwnAction({ type: 'cut', links });
   }
 
   /** Phones close the databases of tabs in the background. A new worker opens a new connection. */

@@ -16,7 +16,7 @@ export interface WholeAction {
 
 /**
  * Joins the parts of a command by their tag. A node can refuse its part, so the command counts as done only once the events show its
- * whole effect. A node that does not run sends nothing, so its links are not awaited. Its part arrives `late`, when it runs again.
+ * whole effect. A node that does not run sends nothing, so its links are not awaited. A part that follows then is `late`.
  */
 export class CommandParts {
   readonly #commands = new RecentCommands<WholeAction | 'done'>();

@@ -52,8 +52,9 @@ export class CutSender {
       if (status === 'paused' && this.#connections.has(node)) this.#healPaused(node, parts[1].links, command);
       else if (status !== 'down') {
         for (const part of parts) {
-          if (part.links.length > 0)
+          if (part.links.length > 0) {
             sent.push(this.#await(node, command, this.#deliver(node, part, execute(node, part))));
+          }
         }
       }
     }
@@ -98,7 +99,7 @@ export class CutSender {
     const { cuts, heals, hasDroppedHeal } = this.#cuts.planReturn(node, reportUs);
     if (hasDroppedHeal) {
       this.#onProblem(
-        `The heal was not sent to ${node}, because this page lost all nodes meanwhile and cannot know of a newer cut. If its links are still cut, heal them again.`,
+        `The heal was not sent to ${node}, because this page lost all nodes or slept meanwhile, and cannot know of a newer cut. If its links are still cut, heal them again.`,
       );
     }
     if (cuts.length + heals.length === 0) return undefined;

@@ -3,7 +3,6 @@ import type { EventBody, TimelineEvent } from '../../../../core/timeline/events/
 import type { NodeConnection } from '../../../../adapter/protocol/node-connection.ts';
 import { mapTimes } from '../../../../adapter/protocol/event-moments.ts';
 import { performerOf } from '../../../../adapter/protocol/performer.ts';
-import { isLinkAction } from '../../../../core/driver/fault-layer.ts';
 import type { KnownWorld } from './known-world.ts';
 import type { CutSender } from './cut-sender.ts';
 import type { LinkCuts } from './link-cuts.ts';
@@ -128,7 +127,7 @@ export class EventIntake {
 
   /** A relay that was paused passes on old events of a tab, which has found another relay since. Its old cuts and heals no longer hold. */
   #isOvertaken(actor: string, event: EventBody, relay: NodeId, atUs: number): boolean {
-    const isOnLinks = event.type === 'action' && isLinkAction(event.action);
+    const isOnLinks = event.type === 'action' && (event.action.type === 'cut' || event.action.type === 'heal');
     const node = isOnLinks ? performerOf(event.action) : actor;
     if (node === undefined || node === relay || node === 'cluster') return false;
     const newest = this.#newestOfTabs.get(node);

@@ -73,9 +73,10 @@ export class LinkCuts {
     this.settle(command);
   }
 
-  /** Call when a node has refused that change, or does not need it. */
-  dropWishes({ type, links = [] }: CutOrHeal): void {
+  /** Call when a node has made that change, has refused it, or does not need it. */
+  dropWishes({ type, links = [] }: CutOrHeal, command?: CommandTag): void {
     for (const link of links) if (this.#get(link).wish?.type === type) this.#set(link, { wish: undefined });
+    this.settle(command);
   }
 
   /** Takes a cut or a heal that a node has reported, after the timeline has it. */
@@ -85,8 +86,7 @@ export class LinkCuts {
       this.#set(link, { heldUs: action.type === 'cut' ? this.#nowUs() : undefined });
     }
     if (command !== undefined) this.#follow(command);
-    this.dropWishes(action);
-    this.settle(command);
+    this.dropWishes(action, command);
   }
 
   /** Call when the node in this page stops. It has held its cuts until now, also while the page was out of touch. */

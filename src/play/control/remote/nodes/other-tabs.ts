@@ -102,9 +102,11 @@ export class OtherTabs {
     if (hasLostEvents) this.#known.recordLostEvents(node);
     this.#relays.set(node, relay);
     if (this.#activeTabs.has(node) && !isNewRelay) return false;
-    this.#activeTabs.add(node);
-    this.addNodes([node]);
-    this.#known.record({ type: 'revive', node });
+    if (!this.#activeTabs.has(node) || hasLostEvents) {
+      this.#activeTabs.add(node);
+      this.addNodes([node]);
+      this.#known.record({ type: 'revive', node });
+    }
     const restored = this.#sender.restoreTab(node, relay);
     // The page has missed earlier events, so it needs a state report.
     const askForReport = (): void => void this.#connections.send(relay, { type: 'report-state' });

@@ -5,7 +5,7 @@ import { vi } from 'vitest';
 export class Device {
   isFrozen = false;
   hasEnded = false;
-  #backlog: (() => void)[] = [];
+  readonly #backlog: (() => void)[] = [];
 
   /** The timers that the work sets belong to this device, also those of its promises. */
   run<Result>(work: () => Result): Result {
@@ -30,7 +30,7 @@ const current = new AsyncLocalStorage<Device>();
 /** Returns a function that sets a timer of no device. Call it after `vi.useFakeTimers`. */
 export function giveTimersToDevices(): (work: () => void, delayMs: number) => void {
   const real = { setTimeout, setInterval, clearTimeout };
-  const cleared = new WeakSet<object>();
+  const cleared = new WeakSet();
   const start = (set: typeof setInterval) => (work: () => void, delayMs?: number) => {
     const device = current.getStore();
     let isDue = false;

@@ -73,7 +73,7 @@ export class People implements Observer {
   }
 
   /** Returns true if that page has closed, or lost all nodes, since it learned of the wish. */
-  hasLost(wish: Wish, page = wish.page): boolean {
+  hasLost(wish: Wish, page: Page): boolean {
     return (this.#blindMs.get(page) ?? -Infinity) >= (wish.seenMs.get(page) ?? Infinity);
   }
 

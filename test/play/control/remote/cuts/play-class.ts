@@ -14,7 +14,10 @@ const ABSENCE_MS = 6_000;
 const QUIET_MS = 9_000;
 
 /** Plays the steps that a seed draws, lets all nodes and pages return, and judges the cuts. */
-export async function playClass(seed: number, met: Record<string, number>) {
+export async function playClass(
+  seed: number,
+  met: Record<string, number>,
+): Promise<Record<'mistakes' | 'story', readonly string[]>> {
   vi.unstubAllGlobals();
   vi.useRealTimers();
   vi.useFakeTimers({ now: 1e12 });
@@ -50,8 +53,9 @@ export async function playClass(seed: number, met: Record<string, number>) {
     if (action.type === 'kill' && phone !== undefined) people.noteHeld(phone, room.tabCuts);
     if (action.type === 'heal') {
       const senders = linksOfKeys([...world.cuts]).map(({ from }) => from);
-      if (senders.some((node) => node !== TAB && room.statusOf(node) === 'down'))
+      if (senders.some((node) => node !== TAB && room.statusOf(node) === 'down')) {
         people.meet('a heal while a node with cuts is down');
+      }
       if (listAwake().length < room.pages.size) people.meet('a page sleeps through a heal');
     }
     page.act(action, id).catch((error: unknown) => tell(`(${id}: ${String(error)})`));
@@ -102,21 +106,30 @@ export async function playClass(seed: number, met: Record<string, number>) {
   }
 
   async function step(): Promise<void> {
-    const kind = pick(['links', 'links', 'links', 'links', 'process', 'process', 'absence', 'reload']);
-    const page = pick(listAwake()) as Page | undefined;
-    if (kind === 'links') return page && command(page, drawLinkAction());
-    if (kind === 'process') {
-      const node = pick(NODES);
-      const status = node === TAB ? page?.nodes.world?.machines[TAB]?.status : room.statusOf(node);
-      const type =
-        status === 'down' ? 'revive' : pick(['kill', 'kill', status === 'paused' ? 'resume' : 'pause'] as const);
-      if (node === TAB) return page && command(page, { type, node });
-      tell(`${type} ${node}`);
-      return room.supervise(type, node);
+    const kind = pick(['links', 'links', 'links', 'links', 'process', 'process', 'absence', 'reload'] as const);
+    if (kind === 'links' || kind === 'process') act(kind, pick(listAwake()));
+    else await leaveOrReturn(kind === 'reload');
+  }
+
+  function act(kind: 'links' | 'process', page: Page | undefined): void {
+    if (kind === 'links') {
+      if (page !== undefined) command(page, drawLinkAction());
+      return;
     }
-    const name = pick(kind === 'reload' ? PAGES : [...PAGES, ...PROCESSES]);
+    const node = pick(NODES);
+    const status = node === TAB ? page?.nodes.world?.machines[TAB]?.status : room.statusOf(node);
+    const type =
+      status === 'down' ? 'revive' : pick(['kill', 'kill', status === 'paused' ? 'resume' : 'pause'] as const);
+    if (node !== TAB) {
+      tell(`${type} ${node}`);
+      room.supervise(type, node);
+    } else if (page !== undefined) command(page, { type, node });
+  }
+
+  async function leaveOrReturn(isReload: boolean): Promise<void> {
+    const name = pick(isReload ? PAGES : [...PAGES, ...PROCESSES]);
     if (leftMs.has(name)) return bringBack(name);
-    if (kind === 'reload') return reload(name);
+    if (isReload) return reload(name);
     const sleeper = draw() < 0.6 ? room.pages.get(name) : undefined;
     tell(`${name} ${sleeper ? 'sleeps' : 'loses its network'}`);
     leftMs.set(name, performance.now());
@@ -141,9 +154,9 @@ export async function playClass(seed: number, met: Record<string, number>) {
     for (const { name, nodes } of room.pages.values()) {
       const shown = [...(nodes.world?.cuts ?? [])].sort().join(' ');
       const odd = nodes.status().filter(({ isConnected, awaitsHeal }) => !isConnected || awaitsHeal);
-      if (odd.length > 0)
+      if (odd.length > 0) {
         people.mistakes.push(`${name} does not reach, or waits for, ${odd.map(({ id }) => id).join()}`);
-      else if (shown !== held) people.mistakes.push(`${name} shows [${shown}], but the nodes hold [${held}]`);
+      } else if (shown !== held) people.mistakes.push(`${name} shows [${shown}], but the nodes hold [${held}]`);
     }
   }
 
@@ -152,8 +165,9 @@ export async function playClass(seed: number, met: Record<string, number>) {
   for (let count = 0; count < STEPS; count += 1) {
     await step();
     await pass(pick([100, 400, 1_500, 1_500, ABSENCE_MS]));
-    if (listAwake().some(({ nodes }) => nodes.status().some(({ awaitsHeal }) => awaitsHeal)))
+    if (listAwake().some(({ nodes }) => nodes.status().some(({ awaitsHeal }) => awaitsHeal))) {
       people.meet('a heal waits');
+    }
   }
   await becomeQuiet();
   checkPages();
@@ -161,8 +175,11 @@ export async function playClass(seed: number, met: Record<string, number>) {
     const isCut = room.listCuts().includes(link);
     if (isCut && wish.type === 'cut') people.meet('a cut lasts');
     if (isCut === (wish.type === 'cut') || people.crossed.has(wish) || people.overtaken.has(wish)) continue;
-    if (people.hasLost(wish)) people.meet(`limit: the page of a ${wish.type} has closed or lost all nodes`);
-    else if (isCut && wish.isUnknown) people.meet('limit: the page of a heal has not known the cut');
+    // Each page that knows of a cut restores it.
+    const senders = wish.type === 'cut' ? [...wish.seenMs.keys()] : [wish.page];
+    if (senders.every((page) => people.hasLost(wish, page))) {
+      people.meet(`limit: each page that could send a ${wish.type} has closed or lost all nodes`);
+    } else if (isCut && wish.isUnknown) people.meet('limit: the page of a heal has not known the cut');
     else people.mistakes.push(`${link} is ${isCut ? 'cut' : 'open'} after a ${wish.type}`);
   }
   // Under each limit, Heal ends the cut.

@@ -138,6 +138,18 @@ it('the old reports of a tab that have waited in a paused node bring no cut back
   expect([room.listCuts(), countShown(a)]).toEqual([[], 0]);
 });
 
+it('a cut and a heal reach the node of a page that is just starting it', async () => {
+  const phone = await open('phone');
+  await act(phone, { type: 'cut', links: [{ from: TAB, to: 'n1' }] });
+  await act(phone, { type: 'kill', node: TAB });
+  onSend.mockImplementationOnce(() => {
+    void phone.act(heal);
+    void phone.act({ type: 'cut', links: [{ from: TAB, to: 'n2' }] });
+  });
+  await act(phone, { type: 'revive', node: TAB });
+  expect([room.listCuts(), [...(phone.nodes.world?.cuts ?? [])]]).toEqual([['n4>n2'], ['n4>n2']]);
+});
+
 it('a paused process gets its cuts when it resumes', async () => {
   const a = await open('a');
   for (const node of ['n1', 'n2']) await supervise('pause', node);

@@ -153,7 +153,10 @@ export class Room {
     device.run(() => setInterval(() => PROCESSES.some(isHeard) || this.#observer.onBlind?.(page), 2 * TICK_MS));
     await pass(200);
     const introduction = await Promise.race([introduced, Promise.resolve(undefined)]);
-    if (introduction === undefined) return void this.close(name);
+    if (introduction === undefined) {
+      this.close(name);
+      return undefined;
+    }
     if (name === 'phone') {
       const own = new RemoteMember({
         nodes,
@@ -187,8 +190,9 @@ export class Room {
   #watchWorker(page: Page): MemberFactory {
     const apply = (action: Action): void => {
       if (action.type !== 'cut' && action.type !== 'heal') return;
-      for (const { from, to } of action.links ?? [])
+      for (const { from, to } of action.links ?? []) {
         this.tabCuts[action.type === 'cut' ? 'add' : 'delete'](linkKey(from, to));
+      }
     };
     return {
       ...this.#factory,
@@ -208,8 +212,9 @@ export class Room {
               apply(action);
             }
             if (message.type === 'ask' && message.request.type === 'action') apply(message.request.action);
-            if (message.type === 'announce' && message.event.command)
+            if (message.type === 'announce' && message.event.command) {
               this.#observer.onOwnAction?.(page, message.event.command.id);
+            }
             worker.postMessage(message);
           },
         };
@@ -247,6 +252,7 @@ export class Room {
     }
     const toProcess = createLane(process.device);
     let isClosed = false;
+    const isOpen = (): boolean => !isClosed;
     const endServer = (): void => {
       if (server.readyState !== 1) return;
       server.readyState = 3;
@@ -266,11 +272,12 @@ export class Room {
     process.hangUps.add(closeByProcess);
     const send = (data: Buffer): void =>
       toPage(() => {
-        if (isClosed) return;
+        if (!isOpen()) return;
         client.emit('message', String(data));
         // A page that wakes drops its connections before it reads them.
-        if (isOfPage && !isClosed && data.includes('"action"'))
+        if (isOfPage && isOpen() && data.includes('"action"')) {
           this.#observer.onFrame?.(page, JSON.parse(String(data)) as NodeFrame);
+        }
       });
     client.send = (text) => {
       const frame = JSON.parse(text) as PageFrame;
@@ -316,7 +323,10 @@ export class Room {
       linkActions: () =>
         faults.cuts.length === 0 ? [] : [{ type: 'cut', links: faults.cuts.map((to) => ({ from: id, to })) }],
       execute: async (action, command) => {
-        if (performerOf(action) === id && isLinkAction(action)) return faults.apply(action);
+        if (performerOf(action) === id && isLinkAction(action)) {
+          faults.apply(action);
+          return;
+        }
         const result = await tabs.ask(performerOf(action) ?? '', { type: 'action', action, command });
         if (result?.type !== 'done') throw new CommandRefusedError('The tab has not done it.');
       },
