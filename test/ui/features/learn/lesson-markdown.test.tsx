@@ -13,12 +13,12 @@ it.each(['It ends.', 'It says “no.”', '(It ends.)', '**Part one**', '结束�
 );
 
 it('joins the lines of one sentence', () => {
-  expect(render('One\nand `two`\nmore')).toBe('<p>One and <code>two</code> more</p>');
+  expect(render('One\nand `two`\nmore')).toBe('<p class="translate">One and <code>two</code> more</p>');
 });
 
 it.each(['<b>one</b>', '[one](javascript:two)', '<data:text/html,one>', 'a[i](x) * 2_000 \\* &amp;', '# one'])(
   'shows %s as it was typed',
   (text) => {
-    expect(render(text)).toBe(renderToStaticMarkup(<p>{text}</p>));
+    expect(render(text)).toBe(renderToStaticMarkup(<p className="translate">{text}</p>));
   },
 );
