@@ -128,8 +128,9 @@ function tellAction(fact: FactOf<'action'>, now: Now, leader: NodeId): Line | un
   }
   const told = (hosted && tellHosted(now, action, hosted)) ?? tellEffect(now, action, leader);
   if (told !== undefined) return told;
-  // A real node that is paused or silent has not got the heal yet.
-  if (action.type === 'heal' && listHoldersOfCuts(view.world, action).length > 0) return undefined;
+  // A real node that is paused or silent has not got the heal yet, and the links of an unreachable one may carry nothing.
+  const isAnyAway = view.world.nodes.some((id) => view.world.machines[id]?.isUnreachable === true);
+  if (action.type === 'heal' && (isAnyAway || listHoldersOfCuts(view.world, action).length > 0)) return undefined;
   const effect = tellFixedEffect(action.type, action, fact);
   return effect === undefined ? undefined : { text: `${effect}.`, why: [explainAction(action)] };
 }

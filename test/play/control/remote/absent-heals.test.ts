@@ -177,6 +177,19 @@ it('the network is told as repaired only when the heal has arrived', async () =>
   expect((await tell()).titles).toEqual(['A heal does not reach n3', 'The network is repaired']);
 });
 
+it('a heal does not wait for a node that left before the cut, and no caption says that all links work', async () => {
+  const { page, act, status, read } = await open('a');
+  await hide([nodes[2]], ['a']);
+  await act({ type: 'isolate', node: 'n2' });
+  await pass(1_000);
+  await act(heal);
+  expect(await read()).toEqual({ cuts: 0, waiting: [] });
+  const { clock } = await status();
+  const [events] = await Promise.all([page.events(), pass(200)]);
+  const narrated = narrateEvents(events, { ...defaultRunConfig, nodes: 3 }, clock.nowUs);
+  expect(captionOf({ ...narrated, clock }).text).not.toMatch(/links/);
+});
+
 it('a heal does not wait for a node that has just gone, and reaches it later', async () => {
   const a = await open('a');
   await a.act(isolate);
