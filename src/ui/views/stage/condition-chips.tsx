@@ -1,6 +1,8 @@
 import { X } from 'lucide-react';
 import type { ReactElement } from 'react';
 import { listed, listFew } from '../../../core/base/text.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import { namesIn } from '../../../play/narration/names/devices.ts';
 import { shownDelay } from '../../../core/timeline/describe/words.ts';
 import { describeQuality } from '../../../core/timeline/describe/describe-action.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
@@ -13,8 +15,8 @@ interface ConditionChipsProps {
   readonly conditions: readonly LinkCondition[];
   readonly disks: readonly DiskCondition[];
   readonly hasManualElections: boolean;
-  /** The names of the silent real nodes that have not confirmed a heal. */
-  readonly unhealed: readonly string[];
+  /** The silent real nodes that have not confirmed a heal. */
+  readonly unhealed: readonly NodeId[];
   /** False on a stage that is only a picture. */
   readonly canEnd: boolean;
 }
@@ -36,11 +38,7 @@ export function ConditionChips({
           : 'Conditions of all links'
       }
     >
-      {unhealed.length > 0 && (
-        <li className="floating" data-condition="heal">
-          <span>{`The heal waits for ${listed(listFew(unhealed, 2))}`}</span>
-        </li>
-      )}
+      {unhealed.length > 0 && <HealChip nodes={unhealed} />}
       {hasManualElections && <ElectionsChip canEnd={canEnd} />}
       {conditions.map((condition) => (
         <Chip key={condition.name} {...condition} canEnd={canEnd} />
@@ -49,6 +47,17 @@ export function ConditionChips({
         <DiskChip key={shownDelay(disk.latency)} {...disk} canEnd={canEnd} />
       ))}
     </ul>
+  );
+}
+
+function HealChip({ nodes }: { readonly nodes: readonly NodeId[] }): ReactElement {
+  const names = usePlayground(({ clock: { real } }) =>
+    listed(listFew(nodes.map(namesIn(real?.hosted, real?.deviceNames)), 2)),
+  );
+  return (
+    <li className="floating" data-condition="heal">
+      <span>{`The heal waits for ${names}`}</span>
+    </li>
   );
 }
 

@@ -1,5 +1,5 @@
 import { type CSSProperties, type ReactNode, useMemo, useRef, useState } from 'react';
-import { hasDeviceNames, namesIn } from '../../../play/narration/names/devices.ts';
+import { hasDeviceNames } from '../../../play/narration/names/devices.ts';
 import { isToldByCard } from '../../state/demonstration.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import { lazyPart } from '../../state/lazy-part.tsx';
@@ -157,11 +157,12 @@ export function Stage({
 
 /** Only of the present, because the timeline does not hold what waits. */
 function useUnhealedNodes(): readonly string[] {
-  const names = usePlayground(({ clock: { real }, cursor }) => {
-    const waiting = cursor === undefined ? (real?.nodes.filter(({ awaitsHeal }) => awaitsHeal) ?? []) : [];
-    return JSON.stringify(waiting.map(({ id }) => namesIn(real?.hosted, real?.deviceNames)(id)));
-  });
-  return JSON.parse(names) as string[];
+  const names = usePlayground(({ clock, cursor }) =>
+    cursor === undefined
+      ? clock.real?.nodes.flatMap(({ id, awaitsHeal }) => (awaitsHeal ? [id] : [])).join()
+      : undefined,
+  );
+  return names === undefined || names === '' ? [] : names.split(',');
 }
 
 function useDiskConditions(): readonly DiskCondition[] {
