@@ -72,6 +72,11 @@ export class People implements Observer {
     this.#blindMs.set(page, performance.now());
   }
 
+  /** The pages that learned of a wish at once. A command that has waited in a paused node comes after the returns that needed it. */
+  listInformed({ page, seenMs }: Wish): readonly Page[] {
+    return [...seenMs].flatMap(([other, atMs]) => (atMs < (seenMs.get(page) ?? 0) + 1_000 ? other : []));
+  }
+
   /** Returns true if that page has closed, or lost all nodes, since it learned of the wish. */
   hasLost(wish: Wish, page: Page): boolean {
     return (this.#blindMs.get(page) ?? -Infinity) >= (wish.seenMs.get(page) ?? Infinity);
@@ -126,7 +131,8 @@ export class People implements Observer {
     // A heal ends only the cuts that its page shows.
     const seenMs = heal.isUnknown && page === heal.page ? undefined : heal.seenMs.get(page);
     // The node has reported the cut after the heal, which was lost under a limit.
-    const isHeldSince = toldMs > (seenMs ?? Infinity) && (this.hasLost(heal, page) || this.crossed.has(heal));
+    const isHeldSince =
+      toldMs > (seenMs ?? Infinity) && (this.hasLost(heal, page) || this.crossed.has(heal) || heal.isUnknown);
     if (seenMs !== undefined && !isHeldSince) this.mistakes.push(`${page.name} cut ${link} after it had seen the heal`);
     else if (toldMs < (this.#returnedMs.get(page) ?? 0)) this.mistakes.push(`${page.name} cut ${link} without watch`);
     else {

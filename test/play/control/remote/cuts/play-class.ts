@@ -176,7 +176,7 @@ export async function playClass(
     if (isCut && wish.type === 'cut') people.meet('a cut lasts');
     if (isCut === (wish.type === 'cut') || people.crossed.has(wish) || people.overtaken.has(wish)) continue;
     // Each page that knows of a cut restores it.
-    const senders = wish.type === 'cut' ? [...wish.seenMs.keys()] : [wish.page];
+    const senders = wish.type === 'cut' ? people.listInformed(wish) : [wish.page];
     if (senders.every((page) => people.hasLost(wish, page))) {
       people.meet(`limit: each page that could send a ${wish.type} has closed or lost all nodes`);
     } else if (isCut && wish.isUnknown) people.meet('limit: the page of a heal has not known the cut');
