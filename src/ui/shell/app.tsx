@@ -74,7 +74,7 @@ function Screen({ playground }: { readonly playground: WiredPlayground }) {
   );
 }
 
-/** What a person still needs of a header that has failed. */
+/** The tools that stay when the header has failed. */
 function HeaderTools() {
   const actions = useActions();
   return (

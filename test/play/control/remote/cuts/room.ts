@@ -60,7 +60,7 @@ export interface Page {
   act(action: Action, commandId?: string): Promise<void>;
 }
 
-/** What a check needs to know of the traffic. */
+/** Tells a check of the traffic. */
 export interface Observer {
   onFrame?(page: Page, frame: NodeFrame): void;
   /** A page sends an action to a process or a tab, or gives it to its starting worker. */
