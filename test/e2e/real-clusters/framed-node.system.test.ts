@@ -5,6 +5,9 @@ import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { type RunningServer, startServer } from '../../adapter/server/api/running-server.ts';
 import { openPage } from '../support/browser.ts';
 
+/** The frame shows the browser's error page, whose source has many ordinary words. */
+const VALUE = 'stored-7f3a9c';
+
 let node: RunningServer;
 beforeAll(async () => {
   node = await startServer();
@@ -12,7 +15,8 @@ beforeAll(async () => {
 afterAll(() => node.close());
 
 it('another website can neither frame a value of a node without a token, nor learn whether its key exists', async () => {
-  await fetch(`${node.url}/kv/stored`, { method: 'PUT', body: 'the value' });
+  await fetch(`${node.url}/kv/stored`, { method: 'PUT', body: VALUE });
+  expect(await (await fetch(`${node.url}/kv/stored`)).text()).toBe(VALUE);
   const site = createServer((_request, response) => {
     response.setHeader('content-type', 'text/html').end(`<iframe name="value" src="${node.url}/kv/stored"></iframe>`);
   });
@@ -30,5 +34,5 @@ it('another website can neither frame a value of a node without a token, nor lea
       `${node.url}/kv/${key}`,
     );
   expect.soft(await embed('stored')).toBe(await embed('absent'));
-  expect(await page.frame('value')?.content()).not.toContain('the value');
+  expect(await page.frame('value')?.content()).not.toContain(VALUE);
 });
