@@ -26,10 +26,10 @@ export function cutAfter(text: string, most: number): string {
 /** A text of another program as a part of a sentence: without line breaks and control characters, and cut if it is very long. */
 export function oneLine(text: string, maxLength = MAX_LINE): string {
   const line = text
-    .slice(0, 2 * maxLength)
+    .slice(0, 2 * (maxLength + 1))
     .replaceAll(/[\p{Cc}\p{Zl}\p{Zp}]+/gu, ' ')
     .replace(directionMarks, '');
-  return line.length > maxLength ? `${line.slice(0, maxLength)}…` : line;
+  return cutAfter(line, maxLength);
 }
 
 /** The whole text, for a format in which a line break ends a record. */

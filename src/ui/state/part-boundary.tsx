@@ -8,6 +8,7 @@ import {
   useRef,
   useState,
 } from 'react';
+import { cutAfter } from '../../core/base/text.ts';
 import { errorMessage } from '../../core/base/errors.ts';
 import { Button } from '../widgets/button.tsx';
 import { Translatable } from '../widgets/translatable.tsx';
@@ -53,7 +54,7 @@ export class PartBoundary extends Component<PartBoundaryProps, PartBoundaryState
 
   static getDerivedStateFromError(error: unknown): PartBoundaryState {
     const text = errorMessage(error);
-    return { reason: text.length > MAX_REASON_LETTERS ? `${text.slice(0, MAX_REASON_LETTERS)}…` : text };
+    return { reason: cutAfter(text, MAX_REASON_LETTERS) };
   }
 
   override componentDidCatch(error: unknown): void {

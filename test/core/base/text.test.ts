@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { byteRange, shownDelay } from '../../../src/core/timeline/describe/words.ts';
-import { byteCount, countOf, listFew, milliseconds, pluralize } from '../../../src/core/base/text.ts';
+import { byteCount, countOf, listFew, milliseconds, oneLine, pluralize } from '../../../src/core/base/text.ts';
 
 it('numbers in texts have commas between thousands, and are otherwise unchanged', () => {
   expect([0, 7, 999, 1_000, 12_345, 1_234_567, 1_000.5, 0.1234, 4_294_967_295].map(countOf)).toEqual([
@@ -25,4 +25,9 @@ it('a shortened list never hides a single item', () => {
   expect(listFew(['a', 'b'], 2)).toEqual(['a', 'b']);
   expect(listFew(['a', 'b', 'c'], 2)).toEqual(['a', 'b', 'c']);
   expect(listFew(['a', 'b', 'c', 'd'], 2)).toEqual(['a', 'b', '2 more']);
+});
+
+it.each(['😀', '🇫🇮', '👩‍🔬', 'e\u0301'])('a line is not cut inside %s', (letter) => {
+  const text = `a${letter.repeat(9)}`;
+  for (let most = 1; most < 9; most++) expect(oneLine(text, most)).toMatch(new RegExp(`^a(?:${letter})*…$`, 'u'));
 });

@@ -1,3 +1,4 @@
+import { cutAfter } from '../../base/text.ts';
 import type { Literal } from '../linearizability/compiled-history.ts';
 
 /** A list, vector or set of EDN. */
@@ -252,5 +253,5 @@ export function printEdn(value: EdnValue): string {
 
 /** Shortens a text for an error message. */
 export function brief(text: string): string {
-  return text.length > 60 ? `${text.slice(0, 60)}…` : text;
+  return cutAfter(text, 60);
 }

@@ -7,7 +7,7 @@ import type { Action } from './action.ts';
 import { MAX_LOAD_CLIENTS, MAX_LOAD_INTERVAL_MS, MAX_PENDING_LOAD } from './load.ts';
 import { MAX_DRIFT_PPM, MAX_JUMP_MS, nodeIds, STOPPED_PPM } from './world.ts';
 import { MAX_ACTIONS, MAX_SEED, type RunConfig } from './run.ts';
-import { countOf } from '../../base/text.ts';
+import { countOf, cutAfter } from '../../base/text.ts';
 import { describeRequirement } from './schema-requirement.ts';
 import { mustHave, type ValuelessIssue } from '../../base/must-have.ts';
 
@@ -395,12 +395,12 @@ function pathOf(issue: v.BaseIssue<unknown>): string {
     if (typeof key === 'number') path += `[${key}]`;
     else path += path === '' ? String(key) : `.${String(key)}`;
   }
-  return path.length > MAX_FOUND * 2 ? `${path.slice(0, MAX_FOUND * 2)}…` : path;
+  return cutAfter(path, MAX_FOUND * 2);
 }
 
 function found(value: unknown): string {
   if (Array.isArray(value)) return 'a list';
   if (typeof value === 'object' && value !== null) return 'an object';
   const text = typeof value === 'string' ? JSON.stringify(value) : String(value);
-  return text.length > MAX_FOUND ? `${text.slice(0, MAX_FOUND)}…` : text;
+  return cutAfter(text, MAX_FOUND);
 }

@@ -1,4 +1,4 @@
-import { countOf, listed } from '../../../core/base/text.ts';
+import { countOf, cutAfter, listed } from '../../../core/base/text.ts';
 import { MAX_TIMEOUT_MS } from '../../../core/timeline/run/run-schema.ts';
 import type { NodeId } from '../../../core/raft/types.ts';
 import type { Delay, DirectedLink, Lateness, Timing } from '../../../core/timeline/run/action.ts';
@@ -59,7 +59,7 @@ export function withoutArguments(command: Command): (given: Arguments) => Comman
 }
 
 export function truncate(text: string): string {
-  return text.length > 40 ? `${text.slice(0, 39)}…` : text;
+  return text.length > 40 ? cutAfter(text, 39) : text;
 }
 
 /** Tests whether a word is the given one, ignoring case. Quoted words never are. */

@@ -1,3 +1,4 @@
+import { cutAfter } from '../../../../core/base/text.ts';
 import type { NodeId } from '../../../../core/raft/types.ts';
 import { isSentOnce, type Operation } from '../../../../core/kv/command.ts';
 import { checkOperation } from '../../../../core/kv/limits.ts';
@@ -252,7 +253,7 @@ const MAX_BRIEF_TEXT = 60;
 /** Writes a key or a value as one word. */
 export function printText(text: string, style: PrintStyle): string {
   const word = quoteWord(text);
-  return style === 'brief' && word.length > MAX_BRIEF_TEXT ? `${word.slice(0, MAX_BRIEF_TEXT - 1)}…` : word;
+  return style === 'brief' && word.length > MAX_BRIEF_TEXT ? cutAfter(word, MAX_BRIEF_TEXT - 1) : word;
 }
 
 /** Without quotes, `none` means that the key is absent. */
