@@ -68,7 +68,9 @@ export function likelyCause(lasting: readonly Trouble[]): Trouble | undefined {
   const [cause, ...rest] = lasting.filter(isCause);
   if (cause === undefined) return undefined;
   const detail = rest.find((other) => isDetailOf(cause, other));
-  return detail === undefined ? cause : { ...cause, text: say`${detail.text} ${cause.text}`, lines: detail.lines };
+  return detail === undefined
+    ? cause
+    : { ...cause, text: say`${detail.ownText ?? detail.text} ${cause.text}`, lines: detail.lines };
 }
 
 function isDetailOf(cause: Trouble, { id, last, basis }: Trouble): boolean {

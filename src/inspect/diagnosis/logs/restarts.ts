@@ -5,6 +5,7 @@ import { look, type Step } from '../../model/step.ts';
 import { nameOf } from '../../facts/members.ts';
 import { duration, type Phrase, say, times } from '../../model/phrase.ts';
 import { fatalKindOf } from '../../read/logs/alarms.ts';
+import { explainCrash } from './message-weights.ts';
 import { recentDepartures } from './proofs.ts';
 import type { Trouble } from './trouble.ts';
 import { quote, type Series, type Spot } from './spots.ts';
@@ -125,7 +126,7 @@ export function restartLoop(server: LoggedServer): readonly Trouble[] {
     return [{ ...found, id: 'killed', basis: 'seen', text, steps: [findKiller], advice: findStopper }];
   }
   if (last.kind === 'crash') {
-    const { message } = last.spot;
+    const message = explainCrash(server, last.spot);
     const text = say`${name} starts, and then ends with a fatal error.${message && say` ${[message.meaning]}`}`;
     const step = look(say`Read the lines before that error, and look for it in the bug reports of your version.`);
     const advice = message?.steps;

@@ -5,6 +5,7 @@ import { addressOf, type Member, nameOf, namesOf } from '../../facts/members.ts'
 import { all, duration, type Phrase, say, times, wordsOf } from '../../model/phrase.ts';
 import { endedBy } from './crashes.ts';
 import { detailOf, unexplainedFaults } from './faults.ts';
+import { weighByDuration } from './message-weights.ts';
 import { frequentChanges, loopbackPeers, silentPeers, wrongAddress } from './proofs.ts';
 import { isCrashOver, recurs, restartLoop } from './restarts.ts';
 import { quote, type Series, type Spot, when } from './spots.ts';
@@ -112,20 +113,6 @@ function sealed({ seal, self }: LoggedServer): readonly Trouble[] {
       weight: how === 'possible' ? 'symptom' : undefined,
     },
   ];
-}
-
-/** Requests that were under way when the leader changed have ended within this time. */
-const LASTING_MS = 2 * 60_000;
-
-function weighByDuration(
-  { leadership }: LoggedServer,
-  message: KnownMessage,
-  { first, last, count }: Series,
-): KnownMessage {
-  if (count < (message.minCount ?? 0)) return { ...message, weight: 'noise' };
-  if (message.ifLasting === undefined || leadership === undefined) return message;
-  const isLasting = count > 2 && last.ms - Math.max(first.ms, leadership.spot.ms) > LASTING_MS;
-  return isLasting ? { ...message, ...message.ifLasting, weight: 'cause' } : message;
 }
 
 /** A cause is over if the server has recovered since. For a symptom, any good news is enough. */

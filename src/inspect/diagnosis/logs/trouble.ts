@@ -8,6 +8,8 @@ import type { Spot } from './spots.ts';
 /** Something that a rule has found in the log of a server. */
 export interface Trouble extends Finding<Phrase> {
   readonly steps: readonly Step<Phrase>[];
+  /** Set if `text` ends with the meaning of a known message: the text before that. */
+  readonly ownText?: Phrase;
   /** Steps of the system, which follow those of the rule. */
   readonly advice?: Advice | undefined;
   /** The part of the system's guide that follows. */

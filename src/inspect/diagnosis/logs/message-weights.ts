@@ -1,0 +1,25 @@
+import type { KnownMessage } from '../../model/known-message.ts';
+import type { LoggedServer } from './logged-server.ts';
+import type { Series, Spot } from './spots.ts';
+
+/** Requests that were under way when the leader changed have ended within this time. */
+const LASTING_MS = 2 * 60_000;
+
+/** Returns the message with the weight and the texts that fit its series of lines. */
+export function weighByDuration(
+  { leadership }: LoggedServer,
+  message: KnownMessage,
+  { first, last, count }: Series,
+): KnownMessage {
+  if (count < (message.minCount ?? 0)) return { ...message, weight: 'noise' };
+  if (message.ifLasting === undefined || leadership === undefined) return message;
+  const isLasting = count > 2 && last.ms - Math.max(first.ms, leadership.spot.ms) > LASTING_MS;
+  return isLasting ? { ...message, ...message.ifLasting, weight: 'cause' } : message;
+}
+
+/** Returns the known message in the line of a crash, if it is a cause or a symptom. Noise and hidden messages explain nothing. */
+export function explainCrash(server: LoggedServer, { message }: Spot): KnownMessage | undefined {
+  const series = message && server.messages.get(message);
+  const weighed = message && series && weighByDuration(server, message, series);
+  return weighed?.weight === 'noise' || weighed?.isHidden === true ? undefined : weighed;
+}
