@@ -242,6 +242,40 @@ it('The entities of HTML are characters', async () => {
   expect(await read(text)).toEqual(['1|Ann & Al|A', "2|Zoë O'Neil|B"]);
 });
 
+it.each([
+  ['a quote in a quoted cell', `Name,Text\nAnn,"I asked &quot;why&quot;, and\nBob said ${A}"`, 'Ann'],
+  ['quotes around a separator', `Name,Link\n&quot;Ann,${A}&quot;`, '"Ann'],
+  ['a comma', `Name,Link\nLee&#44;Ann,${A}`, 'Lee,Ann'],
+  ['a semicolon', `Name;Link\nLee&semi;Ann;${A}`, 'Lee;Ann'],
+  ['a bar', `| Name | Link |\n| Ann &vert; Al | ${A} |`, 'Ann | Al'],
+  ['a backslash before a bar', `| Name | Link |\n| Ann &bsol;| ${A} |`, 'Ann \\'],
+  ['a tab and a line break', `Name\tLink\nAnn&#9;B.&#13;&#10;Lee\t${A}`, 'Ann B. Lee'],
+])('The entity of %s neither ends a cell nor extends it', async (_, text, name) => {
+  expect(await read(text)).toEqual([`2|${name}|A`]);
+});
+
+describe('The link of the task', () => {
+  const task = 'https://play.example/#story=task.2';
+
+  it.each([`Name,ID,Solve ${task} and paste your link\n`, `Name,ID,${task}\n`, `Solve ${task}\nName,ID,Link\n`])(
+    'can be in a title (%#)',
+    async (heading) => {
+      expect(await readNames(`${heading}Bob,2,${task}\nAnn,1,${A}`)).toEqual(['Bob|cut', 'Ann|A']);
+    },
+  );
+
+  it('gets a row if the first student hands it in', async () => {
+    expect(await read(`Bob,${task}\nAnn,${A}`)).toEqual(['1|Bob|cut', '2|Ann|A']);
+    expect(await read(`Name:\tBob\nLink:\t${task}\nName:\tAnn\nLink:\t${A}`)).toHaveLength(4);
+  });
+});
+
+it('A row of totals keeps its row, and adds no column to the note on the names', async () => {
+  const { links, columnNotes } = await readLinkList(`Name,Link,Group,Score\nAnn,${A},Red,3\n,,Total,3`);
+  expect(links.map(({ name }) => name)).toEqual(['Ann', 'Total, 3']);
+  expect(columnNotes).toEqual(['The names are from the column “Name”. The links are from the column “Link”.']);
+});
+
 it('A fence of Markdown is no student', async () => {
   expect(await read(`\`\`\`csv\nAnn,${A}\n\`\`\`\n`)).toEqual(['2|Ann|A']);
 });
@@ -470,7 +504,15 @@ it('In a random table, each cell that is no link appears with each result of its
     'split 1 2 | 3 4 5',
     'As Ann, but later; "sorry"',
     'https://code.example/ann',
+    'What is "isolate", Bob; why?',
+    'Ann & Al | Bob\\',
   ];
+  /** Each character of a text that has a role in a list, as a course's site can write it. */
+  const escape = (cell: string): string =>
+    cell.replaceAll(
+      /[",;|\\& ]/g,
+      (one) => ({ '"': '&quot;', '&': '&amp;', ' ': '&#10;' })[one] ?? `&#${one.charCodeAt(0)};`,
+    );
   const tables = fc.record({
     separator: fc.constantFrom(',', ';', '\t'),
     heading: fc
@@ -479,10 +521,11 @@ it('In a random table, each cell that is no link appears with each result of its
         fc.subarray(linkTitles, { minLength: 1, maxLength: 2 }),
       )
       .chain((parts) => fc.shuffledSubarray(parts.flat(), { minLength: parts.flat().length })),
+    entities: fc.constantFrom('none', 'none', 'quoted', 'bare'),
     picks: fc.array(fc.array(fc.nat(texts.length - 1), { minLength: 7, maxLength: 7 }), { minLength: 1, maxLength: 4 }),
   });
-  const met = { titled: 0, pairs: 0, namelessRows: 0 };
-  const property = fc.asyncProperty(tables, async ({ separator, heading, picks }) => {
+  const met = { titled: 0, pairs: 0, namelessRows: 0, quotedEntities: 0 };
+  const property = fc.asyncProperty(tables, async ({ separator, heading, entities, picks }) => {
     const rows = picks.map((row, at) =>
       heading.map((title, column) => {
         const pick = row[column] ?? 0;
@@ -491,7 +534,16 @@ it('In a random table, each cell that is no link appears with each result of its
       }),
     );
     const quote = (cell: string): string => (/[,;"]/.test(cell) ? `"${cell.replaceAll('"', '""')}"` : cell);
-    const text = [heading, ...rows].map((cells) => cells.map(quote).join(separator)).join('\n');
+    const write = (cell: string): string =>
+      entities === 'none' || escape(cell) === cell
+        ? quote(cell)
+        : entities === 'bare'
+          ? escape(cell)
+          : `"${escape(cell)}"`;
+    const text = [heading.map(quote), ...rows.map((cells) => cells.map(write))]
+      .map((cells) => cells.join(separator))
+      .join('\n');
+    if (entities === 'quoted' && text.includes('&quot;')) met.quotedEntities += 1;
     const { links, skipped } = await readLinkList(text);
     const hasHeading = skipped.some(({ line }) => line === 1);
     for (const [at, row] of rows.entries()) {

@@ -1,7 +1,7 @@
-import { decodeHTMLStrict } from 'entities/decode';
 import { countOf } from '../../../core/base/text.ts';
 import { type ListRow, looksLikeLink, readName, removeRunLinks, splitCells, type TitledCell } from './list-cells.ts';
 import { findSeparator } from './list-columns.ts';
+import { decodeEntities } from './list-entities.ts';
 import { type Layout, readLayout } from './list-layout.ts';
 import { findOrigins } from './list-origins.ts';
 import { findHashes, isLikePiece, joinWrappedLinks, REMOVED_LINE } from './wrapped-links.ts';
@@ -69,8 +69,7 @@ export async function readLinkList(written: string): Promise<LinkList> {
     );
   }
   if (hasTooManyWords(written)) return refuse(`The list has more than the limit of ${countOf(MAX_WORDS)} words.`);
-  // A page of a course can leave `&amp;` in its export. Its semicolon separates no cells.
-  const decoded = written.replaceAll(/&#?\w+;/g, (entity) => decodeHTMLStrict(entity).replace(/\s/, ' '));
+  const decoded = decodeEntities(written);
   if (hasTooManyLinks(decoded)) return TOO_LONG;
   const read = await readPlainOrMarkdown(decoded.replaceAll(QUOTE_OR_FENCE, ''));
   if (read === undefined) return TOO_LONG;

@@ -1,3 +1,4 @@
+import { unmask } from './list-entities.ts';
 import { findHashes } from './wrapped-links.ts';
 
 /** A line of a list, or a row of a CSV file. */
@@ -24,6 +25,8 @@ export interface ListRow {
 export interface TitledCell {
   /** As the heading has it. Empty if the cells of its row are not below their titles. */
   readonly title: string;
+  /** The index of its column. Undefined if the cells of its row are not below their titles. */
+  readonly place?: number | undefined;
   readonly text: string;
   /** True if the name of its row has this text. */
   readonly isInName: boolean;
@@ -50,6 +53,11 @@ export function hasLink(row: ListRow): boolean {
   return row.hashes.length > 0;
 }
 
+/** Returns true if a row has the link of a run. The link of a task is that of a story. */
+export function hasRunLink(row: ListRow): boolean {
+  return row.hashes.some((hash) => /^run=/i.test(hash));
+}
+
 /**
  * Splits lines that end with a line break. A quote counts only around a whole cell: in a CSV parser, a stray quote in a typed list
  * would swallow the students after it.
@@ -57,7 +65,7 @@ export function hasLink(row: ListRow): boolean {
 export function* splitCells(lines: string, separators = ',;\t'): Generator<Cell, void, void> {
   const cell = new RegExp(`(?:"([^"]*(?:""[^"]*)*)"|([^${separators}\n]*))[${separators}\n]`, 'g');
   for (const [written, quoted, plain = ''] of lines.matchAll(cell)) {
-    yield { text: (quoted?.replaceAll('""', '"') ?? plain).trim(), written };
+    yield { text: unmask(quoted?.replaceAll('""', '"') ?? plain).trim(), written };
   }
 }
 

@@ -1,4 +1,4 @@
-import { hasLink, type ListRow } from './list-cells.ts';
+import { hasLink, hasRunLink, type ListRow } from './list-cells.ts';
 import { describeGroups, isColumnHeading, readColumns } from './list-columns.ts';
 import { moveNames } from './list-pairs.ts';
 
@@ -34,7 +34,8 @@ export function readLayout(all: readonly ListRow[]): Layout {
 
 /** Returns the index of the row that names the columns, or -1. In doubt a line is no heading, so that a student keeps a row. */
 function findColumnHeading(rows: readonly ListRow[]): number {
-  const first = rows.find(hasLink);
+  // A title can have the link of the task.
+  const first = rows.find(hasRunLink) ?? rows.find(hasLink);
   const above = first === undefined ? rows : rows.slice(0, rows.indexOf(first));
   const titles = countTitles(rows);
   // A single word below other text can be a label under a student's name.

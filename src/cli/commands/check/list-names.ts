@@ -44,7 +44,8 @@ export function nameRows(table: readonly TableRow[], titles: readonly string[]):
       if (text === '') return [];
       const isInName = isChosen.has(at) && readName([text]) !== '';
       const title = hasTitles ? (titles[at] ?? '') : '';
-      return { title, text, isInName, isGuess: isInName && title !== '' && !ownColumns.includes(at) };
+      const place = hasTitles ? at : undefined;
+      return { title, place, text, isInName, isGuess: isInName && title !== '' && !ownColumns.includes(at) };
     });
     return { ...row, name: source === 'all' ? row.name : read(one, chosen), columns };
   });

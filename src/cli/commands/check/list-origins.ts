@@ -1,6 +1,6 @@
 // Says from which columns of a table the names and the links come.
 import { listed, oneLine } from '../../../core/base/text.ts';
-import type { ListRow } from './list-cells.ts';
+import { hasLink, type ListRow } from './list-cells.ts';
 import { findHashes } from './wrapped-links.ts';
 
 /** The most titles in a note, and the most characters of each. */
@@ -25,8 +25,11 @@ export function findOrigins(rows: readonly ListRow[]): Origins {
   const titlesByRow = new Map(rows.map((row) => [row, findLinkTitles(row)]));
   const linkTitles = new Set([...titlesByRow.values()].flat());
   const [linkTitle = ''] = linkTitles;
-  const nameTitles = rows.flatMap(({ columns = [] }) =>
-    columns.flatMap(({ title, isInName }) => (isInName ? title : [])),
+  // A row without a name and a link, such as one of totals, has all its text as its name.
+  const nameTitles = rows.flatMap((row) =>
+    (row.columns ?? []).flatMap(({ title, isInName, isGuess }) =>
+      isInName && (isGuess !== true || hasLink(row)) ? title : [],
+    ),
   );
   const sources = [describeSource('names', nameTitles), linkTitles.size === 1 && describeSource('links', [linkTitle])];
   const pair = rows.find(hasSeveralLinks);
