@@ -19,6 +19,8 @@ const terminal: Terminal = {
   },
   dim: (text) => (hasColours ? dimText(text) : text),
   ...(hasColours && { blackOnWhite: markBlackOnWhite }),
+  // A terminal that does not know its size reports 0.
+  columns: process.stdout.isTTY && process.stdout.columns > 0 ? process.stdout.columns : undefined,
   progress: (text) => {
     if (!process.stderr.isTTY) return;
     clearProgress();

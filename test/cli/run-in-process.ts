@@ -3,8 +3,12 @@ import type { CommandResult } from './run-whitewater.ts';
 
 const STOP_SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
-/** Runs a command in this process, which is faster than a process of its own. Its version is 1.2.3. */
-export async function runInProcess(args: readonly string[], input: string | Uint8Array = ''): Promise<CommandResult> {
+/** Runs a command in this process, which is faster than a process of its own. Its version is 1.2.3. With `columns`, it writes to a terminal of that width. */
+export async function runInProcess(
+  args: readonly string[],
+  input: string | Uint8Array = '',
+  columns?: number,
+): Promise<CommandResult> {
   let out = '';
   let note = '';
   const listeners = new Set(STOP_SIGNALS.flatMap((signal) => process.listeners(signal)));
@@ -16,6 +20,7 @@ export async function runInProcess(args: readonly string[], input: string | Uint
       note += text;
     },
     dim: (text) => text,
+    columns,
     progress: () => undefined,
     readInput: () => Promise.resolve(typeof input === 'string' ? new TextEncoder().encode(input) : input),
   });

@@ -10,6 +10,8 @@ export interface Terminal {
   readonly dim: (text: string) => string;
   /** Colours text whatever the terminal's theme is. Left out if the output has no colours. */
   readonly blackOnWhite?: (text: string) => string;
+  /** The width of standard output. Undefined for a pipe or a file. */
+  readonly columns?: number | undefined;
   /** Shows progress in one line that the next output replaces. Does nothing if standard error is not a terminal. */
   readonly progress: (text: string) => void;
   /** Reads standard input to its end, or until it has read more than `maxBytes`. */

@@ -62,18 +62,30 @@ it('shows the other cells of a row: whole in JSON, and shortened in the table', 
   const notes = ['input: The names are from the column “Name (lab partner)”. The links are from the column “Link”.'];
   expect(await mark(['-'], list)).toMatchObject([0, { rows: [{ name: 'Ann', cells }], notes }]);
   const { out } = await runInProcess(['check', task, '-'], list);
-  expect(out).toContain(` [Email: bob@uni.example] [Comment: ${comment.slice(0, 40)}…]\n`);
+  expect(out).toMatch(/ \[Email\] +\[Comment\]\n/);
+  expect(out).toContain(` [bob@uni.example] [${comment.slice(0, 39)}…]\n`);
 });
 
 it('shows the cells of a name that is shortened', async () => {
   const list = `Email,Who are you?,Link\n${'b'.repeat(60)}@uni.example,Bob Ray,${link}\n`;
-  expect((await runInProcess(['check', task, '-'], list)).out).toContain('[Who are you?: Bob Ray]');
+  expect((await runInProcess(['check', task, '-'], list)).out).toMatch(/\[Who are you\?\]\n.*\[Bob Ray\]\n/);
 });
 
 it('shows the title of a column that stands in for an empty name, and each of many cells', async () => {
   const questions = Array.from({ length: 14 }, (_, at) => `Q${at + 1}`).join();
   const list = `Your name,${questions},Partner name,Link\n,${'yes,'.repeat(14)}Bob Ray,${link}\n`;
-  expect((await runInProcess(['check', task, '-'], list)).out).toContain('[Q14: yes] [Partner name: Bob Ray]');
+  expect((await runInProcess(['check', task, '-'], list)).out).toMatch(
+    /\[Q14\] \[Partner name\]\n.*\[yes\] \[Bob Ray\]\n/,
+  );
+});
+
+it('wraps results and notes in a terminal, and prints the same JSON there', async () => {
+  const list = `Name,Link,Why is this safe? Explain it in two sentences.\nAnn,${link},Because.\nBob,${link},I do not know.\n`;
+  const { out, note } = await runInProcess(['check', task, '-'], list, 50);
+  expect(out).toContain('Ann\n    n1 leads term 1 and n5 leads term 2.\n    [Because.]\n');
+  expect((out + note).split('\n').filter((line) => line.length > 50)).toEqual([]);
+  const json = await runInProcess(['check', task, '-', '--json'], list, 50);
+  expect([json.code, JSON.parse(json.out)]).toEqual(await mark(['-'], list));
 });
 
 it('has a row for each line without a link, and for each link of a line', async () => {

@@ -1,22 +1,20 @@
 import { existsSync } from 'node:fs';
 import { decodeSpreadsheet, decodeText } from '../../../core/base/decode-text.ts';
 import { errorMessage } from '../../../core/base/errors.ts';
-import { formatTable } from '../../../core/base/table.ts';
-import { listed, oneLine } from '../../../core/base/text.ts';
+import { oneLine } from '../../../core/base/text.ts';
 import { isChallengeFile } from '../../../learn/challenges/challenge.ts';
-import { type Mark, markLink, markUnreadable } from '../../../learn/challenges/mark-link.ts';
+import { markLink, markUnreadable } from '../../../learn/challenges/mark-link.ts';
 import { readTask, type Task } from '../../../learn/challenges/play-challenge.ts';
 import { expandPatterns } from '../../files/file-patterns.ts';
 import { readInputBytes } from '../../files/recording.ts';
 import { EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';
+import { wrapWords } from '../../terminal/wrap.ts';
 import { type LinkList, type ListedLink, readLinkList, type SkippedLine } from './link-list.ts';
-import { looksLikeLink, type TitledCell } from './list-cells.ts';
+import { looksLikeLink } from './list-cells.ts';
+import { formatMarks, type MarkedRow } from './mark-table.ts';
 
-/** The most characters of a name in the table, and of any other text from a student. */
-const MAX_SHOWN_NAME = 60;
+/** The most characters of a text from a student. */
 const MAX_TEXT = 500;
-/** The most characters of a cell and of its title in the table. JSON has all. */
-const MAX_SHOWN_CELL = 40;
 
 const NO_LINK = 'There is no link with #run= here.';
 
@@ -29,8 +27,6 @@ interface Submission extends Omit<ListedLink, 'line'> {
   readonly listNotes?: readonly string[];
 }
 
-type Row = Pick<Submission, 'source' | 'name' | 'cells' | 'column'> & Mark;
-
 /** Marks links, and files of links, against the challenge in `file`. Returns the exit code. */
 export async function checkHomework(
   file: string,
@@ -41,7 +37,7 @@ export async function checkHomework(
   const task = await readTaskFile(file, terminal);
   if ('error' in task) return reportError(terminal, options, task.error, EXIT.invalid);
   const submissions = await readSubmissions(given, terminal);
-  const rows: Row[] = [];
+  const rows: MarkedRow[] = [];
   for (const { source, name, hash, error, note, cells, column } of submissions) {
     terminal.progress(`Marking ${rows.length + 1} of ${submissions.length} …`);
     const mark = hash === undefined ? markUnreadable(error ?? NO_LINK) : await markLink(task, hash);
@@ -63,14 +59,14 @@ export async function checkHomework(
   const summary = `Solved: ${solved} of ${rows.length}.${par === undefined ? '' : ` Par is ${par}.`}\n`;
   const listNotes = [...new Set(submissions.flatMap(({ listNotes: notes = [] }) => notes))];
   const value = { valid, solved, par, rows: rows.map(toJson), ...(listNotes.length > 0 && { notes: listNotes }) };
-  printResult(terminal, options, value, formatRows(rows) + summary);
-  for (const note of listNotes) terminal.note(`Note: ${note}\n`);
+  printResult(terminal, options, value, formatMarks(rows, terminal.columns) + summary);
+  for (const note of listNotes) printNote(note, terminal);
   if (submissions.some(({ error }) => error !== undefined)) return EXIT.invalid;
   if (valid) return EXIT.ok;
   return rows.every(({ result }) => result === 'solved' || result === 'unknown') ? EXIT.unknown : EXIT.no;
 }
 
-function toJson({ cells, column, ...row }: Row): object {
+function toJson({ cells, column, ...row }: MarkedRow): object {
   const whole = (text: string): string => oneLine(text, Infinity);
   return {
     ...row,
@@ -145,31 +141,10 @@ function noteSkipped(source: string, skipped: readonly SkippedLine[], terminal: 
       kind === 'heading'
         ? `is read as a heading: ${clean(name)}`
         : 'looks like a piece of a link whose start is missing, so it gets no row.';
-    terminal.note(`Note: ${clean(source)}:${line} ${what}\n`);
+    printNote(`${clean(source)}:${line} ${what}`, terminal);
   }
 }
 
-/** The result comes before the name, so that no name can pass for a result. */
-function formatRows(rows: readonly Row[]): string {
-  const lines = rows.map(({ source, result, moves, name, description, differs, notes, column, cells = [] }) => {
-    const difference = differs.length === 0 ? [] : [`The link’s task differs in ${listed(differs)}.`];
-    const shownName = oneLine(name, MAX_SHOWN_NAME);
-    const others = shownName === name ? cells.filter(({ isInName, isGuess }) => !isInName || isGuess === true) : cells;
-    // Whose link it is matters more than how it went.
-    const details = column === undefined ? [description, ...notes] : [...notes, description];
-    return [
-      source,
-      result,
-      String(moves ?? '-'),
-      shownName || '-',
-      [...difference, ...details, ...others.map(formatCell)].join(' '),
-    ];
-  });
-  return formatTable([['SOURCE', 'RESULT', 'MOVES', 'NAME', 'DETAILS'], ...lines]);
-}
-
-/** Cells come last in their line, so that no answer can pass for a result or a note. */
-function formatCell({ title, text }: TitledCell): string {
-  const label = title === '' ? '' : `${oneLine(title.replace(/:$/, ''), MAX_SHOWN_CELL)}: `;
-  return `[${label}${oneLine(text, MAX_SHOWN_CELL)}]`;
+function printNote(text: string, { note, columns }: Terminal): void {
+  note(`${wrapWords(`Note: ${text}`, columns).join('\n')}\n`);
 }
