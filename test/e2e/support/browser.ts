@@ -33,7 +33,7 @@ export interface OpenPageOptions {
   readonly path?: string;
   /** Runs in the page before its own scripts, also after a reload. */
   readonly initScript?: string;
-  /** The JSON of Playwright's `storageState`, which a fresh profile starts with. Its origin is replaced by that of the site. */
+  /** The JSON of Playwright's `storageState`, which a fresh profile starts with. Its origin is replaced by that of the page. */
   readonly storage?: string;
   /** The context of an earlier page, so that both share their storage. The viewport and similar options of that page apply. */
   readonly context?: BrowserContext;
@@ -74,8 +74,7 @@ export async function closeBrowser(): Promise<void> {
 
 type StorageState = Awaited<ReturnType<BrowserContext['storageState']>>;
 
-function readStorage(json = '{"origins":[]}'): StorageState {
-  const { origin } = new URL(inject('siteUrl'));
+function readStorage(origin: string, json = '{"origins":[]}'): StorageState {
   return { cookies: [], origins: (JSON.parse(json) as StorageState).origins.map((stored) => ({ ...stored, origin })) };
 }
 
@@ -90,6 +89,7 @@ function slowFrames(frameMs: number): void {
 /** Opens the built site, in a fresh profile if no context is given. */
 export async function openPage(options: OpenPageOptions = {}): Promise<OpenedPage> {
   const { viewport = { width: 1280, height: 800 }, colorScheme = 'light', reducedMotion = 'no-preference' } = options;
+  const url = new URL(options.path ?? '', inject('siteUrl'));
   const context =
     options.context ??
     (await (
@@ -100,7 +100,7 @@ export async function openPage(options: OpenPageOptions = {}): Promise<OpenedPag
       reducedMotion,
       hasTouch: options.hasTouch ?? false,
       locale: 'en-US',
-      storageState: readStorage(options.storage),
+      storageState: readStorage(url.origin, options.storage),
     }));
   context.setDefaultTimeout(WAIT_MS);
   const page = await context.newPage();
@@ -117,6 +117,6 @@ export async function openPage(options: OpenPageOptions = {}): Promise<OpenedPag
   if (options.frameMs !== undefined) await page.addInitScript(slowFrames, options.frameMs);
   if (options.isTranslated ?? process.env['TRANSLATE'] !== undefined) await page.addInitScript(startTranslator);
   if (options.initScript !== undefined) await page.addInitScript(options.initScript);
-  await page.goto(new URL(options.path ?? '', inject('siteUrl')).href);
+  await page.goto(url.href);
   return { page, context, consoleErrors, pageErrors };
 }
