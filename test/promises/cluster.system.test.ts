@@ -5,7 +5,7 @@ import { runInProcess } from '../cli/run-in-process.ts';
 import { RunningCommand, runWhitewater } from '../cli/run-whitewater.ts';
 import { reservePorts } from '../support/free-ports.ts';
 import { expected, parseLines, TOKEN, unpackDataFolders } from './fixtures.ts';
-import { expectStoredKeys, send } from './http.ts';
+import { expectStoredKeys, listMembers, send } from './http.ts';
 import { isPosix } from '../support/platform.ts';
 
 // The tests share one cluster and run in order, because its start takes longer than all of them.
@@ -41,11 +41,6 @@ afterAll(async () => {
 const ask = (request: string, body?: Parameters<typeof send>[2], headers?: Record<string, string>) =>
   send(port, request, body, headers);
 
-async function listMembers(): Promise<string> {
-  const { members = [] } = (await ask('GET /members')).json as { members?: { node: string; role: string }[] };
-  return members.map(({ node, role }) => `${node} ${role}`).join();
-}
-
 describe('A stored folder of whitewater cluster', () => {
   it('starts, and the command prints where its nodes listen', async () => {
     const listening = { node: 'n1', url: `http://127.0.0.1:${port}`, page: anyText, pid: anyNumber };
@@ -54,7 +49,7 @@ describe('A stored folder of whitewater cluster', () => {
 
   it('has its keys, sessions and members', async () => {
     for (const offset of [0, 1, 3]) await expectStoredKeys(port + offset);
-    expect(await listMembers()).toBe(expected.members);
+    expect(await listMembers(port)).toBe(expected.members);
   });
 });
 
@@ -198,7 +193,7 @@ describe('The commands', () => {
   it('demote a member, which a request promotes again', async () => {
     const json = { term: anyNumber, leader: anyText, members: including({ node: 'n1', role: 'voter' }) };
     expect(await run(['member', 'demote', 'n4'])).toMatchObject({ code: 0, json });
-    await expect.poll(listMembers).toContain('n4 learner');
+    await expect.poll(() => listMembers(port)).toContain('n4 learner');
     await expect.poll(async () => (await ask('PATCH /members/n4', '{"role":"voter"}')).status).toBe(202);
   });
 

@@ -23,10 +23,10 @@ export const expected = JSON.parse(readFixture('expected.json')) as Expected;
 /** The token of the data folders and of cluster.yml. */
 export const TOKEN = 'test-token-0123456789';
 
-/** Returns a new temporary folder with `cluster-data` and `store-data`. */
-export async function unpackDataFolders(): Promise<string> {
+/** Returns a new temporary folder with the content of an archive. The default one has `cluster-data` and `store-data`. */
+export async function unpackDataFolders(archive = fixturePath('data-folders.tar.gz')): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'whitewater-promises-'));
-  await extractArchive(fixturePath('data-folders.tar.gz'), folder);
+  await extractArchive(archive, folder);
   return folder;
 }
 

@@ -29,12 +29,19 @@ export async function send(
 }
 
 /** Expects all keys of the fixtures, and the session of the client that appended to `once`. */
-export async function expectStoredKeys(port: number): Promise<void> {
-  const keys = Object.keys(expected.keys).sort();
+export async function expectStoredKeys(port: number, stored = expected.keys): Promise<void> {
+  const keys = Object.keys(stored).sort();
   await expect.poll(() => send(port, 'GET /kv')).toMatchObject({ status: 200, json: { keys } });
   const values = await Promise.all(keys.map((key) => send(port, `GET /kv/${encodeURIComponent(key)}`)));
-  expect(values).toMatchObject(keys.map((key) => ({ status: 200, text: expected.keys[key] })));
+  expect(values).toMatchObject(keys.map((key) => ({ status: 200, text: stored[key] })));
   const session = { 'whitewater-client': 'fixture', 'whitewater-sequence': '1' };
   expect(await send(port, 'POST /kv/once/append', '1', session)).toMatchObject({ status: 204 });
   expect(await send(port, 'GET /kv/once')).toMatchObject({ text: '1' });
+}
+
+/** Returns the members with their roles, such as `n1 voter,n2 learner`. */
+export async function listMembers(port: number, headers?: Readonly<Record<string, string>>): Promise<string> {
+  const { json } = await send(port, 'GET /members', undefined, headers);
+  const { members = [] } = json as { members?: { node: string; role: string }[] };
+  return members.map(({ node, role }) => `${node} ${role}`).join();
 }

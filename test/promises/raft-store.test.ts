@@ -1,9 +1,8 @@
 import { rm } from 'node:fs/promises';
-import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { RaftStore, RaftStoreError, type RaftStoreOptions } from '../../src/adapter/server/raft-store.ts';
-import { reservePorts } from '../support/free-ports.ts';
-import { expected, TOKEN, unpackDataFolders } from './fixtures.ts';
+import { expected, unpackDataFolders } from './fixtures.ts';
+import { createStoreOptions, expectKeysInStores, startStores } from './stores.ts';
 
 // test/adapter/server/raft-store.system.test.ts checks that programs find the packed package by `import` and `require`.
 
@@ -19,22 +18,8 @@ describe('RaftStore on a stored folder', () => {
 
   beforeAll(async () => {
     folder = await unpackDataFolders();
-    const port = await reservePorts(3);
-    options = {
-      id: 'n1',
-      nodes: { n1: `127.0.0.1:${port}`, n2: `127.0.0.1:${port + 1}`, n3: `127.0.0.1:${port + 2}` },
-      folder: join(folder, 'store-data'),
-      cluster: 'embedded',
-      members: ['n1', 'n2'],
-      token: TOKEN,
-      electionTimeoutMs: { min: 800, max: 1_200 },
-      heartbeatMs: 100,
-      quotaBytes: 10_000_000,
-      snapshot: { everyEntries: 20, everyBytes: 1_000_000, keepEntries: 5 },
-      client: { attemptTimeoutMs: 1_000, deadlineMs: 60_000, retryDelayMs: 20 },
-    };
-    const start = (id: string): Promise<RaftStore> => RaftStore.start({ ...options, id });
-    stores = await Promise.all([start('n1'), start('n2'), start('n3')]);
+    options = await createStoreOptions(folder);
+    stores = await startStores(options);
   });
 
   afterAll(async () => {
@@ -43,11 +28,7 @@ describe('RaftStore on a stored folder', () => {
   });
 
   it('has all keys on every node', async () => {
-    const keys = Object.keys(expected.keys).sort();
-    for (const store of stores) {
-      expect(await store.keys()).toEqual(keys);
-      expect(await Promise.all(keys.map((key) => store.get(key)))).toEqual(keys.map((key) => expected.keys[key]));
-    }
+    await expectKeysInStores(stores, expected.keys);
   });
 
   it('has the same methods, results and events', async () => {

@@ -7,18 +7,8 @@ import { chapters } from '../../../../src/ui/features/learn/chapters.ts';
 import { incidents } from '../../../../src/ui/features/learn/incidents.ts';
 import { findNextChapter, readProgress, saveProgress } from '../../../../src/ui/features/learn/progress.ts';
 import { readFixture } from '../../../promises/fixtures.ts';
-
-interface StorageFile {
-  readonly origins: readonly { readonly localStorage: readonly { readonly name: string; readonly value: string }[] }[];
-}
-
-/** Gives the page a storage with the items of a fixture, or an empty one. */
-function stubStorage(fixture?: string): Map<string, string> {
-  const origins = fixture === undefined ? [] : (JSON.parse(readFixture(fixture)) as StorageFile).origins;
-  const items = new Map(origins.flatMap((origin) => origin.localStorage.map(({ name, value }) => [name, value])));
-  vi.stubGlobal('localStorage', { getItem: items.get.bind(items), setItem: items.set.bind(items) });
-  return items;
-}
+import { listReleasesWith } from '../../../promises/releases.ts';
+import { stubStorage } from '../../../promises/stub-storage.ts';
 
 afterEach(() => vi.unstubAllGlobals());
 
@@ -27,7 +17,7 @@ const listResults = () => ladder.flatMap(({ id }) => recallBestMoves(id) ?? []);
 
 describe('saved progress', () => {
   it('has the chapters and the challenge that a release stored', () => {
-    stubStorage('browser-storage-learn.json');
+    stubStorage(readFixture('browser-storage-learn.json'));
     expect(chapters.slice(0, 2).map((chapter) => readProgress(chapter))).toEqual([
       { step: 0, answers: {}, isDone: true, score: { right: 1, total: 2 } },
       { step: 3, answers: { 1: '', 2: '' }, isDone: false },
@@ -35,6 +25,16 @@ describe('saved progress', () => {
     expect(findNextChapter()?.id).toBe('elections');
     expect(recallBestMoves('no-leader')).toBe(37);
     expect(listResults()).toEqual([37]);
+  });
+
+  it.each(listReleasesWith('browser-storage.json'))('has the chapters and challenges that $name stored', (release) => {
+    stubStorage(release.read('browser-storage.json'));
+    const { progress } = release.expected;
+    expect(Object.fromEntries(chapters.map((chapter) => [chapter.id, readProgress(chapter)]))).toMatchObject(
+      progress.chapters,
+    );
+    expect(findNextChapter()?.id).toBe(progress.nextChapter);
+    expect(Object.fromEntries(ladder.map(({ id }) => [id, recallBestMoves(id)]))).toEqual(progress.bestMoves);
   });
 
   it('has the step of an incident, and keeps the place in the course', () => {
@@ -49,13 +49,13 @@ describe('saved progress', () => {
   });
 
   it('is empty in the storage of a release without a course', () => {
-    stubStorage('browser-storage.json');
+    stubStorage(readFixture('browser-storage.json'));
     expect(findNextChapter()?.number).toBe(1);
     expect(listResults()).toEqual([]);
   });
 
   it('moves the better of an old and a new result under the id', () => {
-    const items = stubStorage('browser-storage-learn.json');
+    const items = stubStorage(readFixture('browser-storage-learn.json'));
     saveResult(parseChallenge(NO_LEADER), 40);
     expect(items.get('whitewater.challenge.no-leader')).toBe('37');
     saveResult(parseChallenge(NO_LEADER), 3);

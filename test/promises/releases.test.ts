@@ -1,0 +1,108 @@
+import { copyFile, mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
+import { readMachine } from '../../src/adapter/hosted/machine-folder.ts';
+import { isSigned } from '../../src/adapter/hosted/signatures.ts';
+import { findGuest, HOST_ID } from '../../src/adapter/protocol/hosted/roster.ts';
+import { NodeDisk } from '../../src/adapter/server/disk/node-disk.ts';
+import { readDiskOwner, readRecords } from '../../src/adapter/server/disk/offline-disk.ts';
+import { PEER_DISKS, PeerDisks } from '../../src/adapter/server/node/peer-disks.ts';
+import { encodeHardState, HARD_STATE_KEY } from '../../src/core/storage/codec.ts';
+import { decodeStory } from '../../src/play/control/run/run-link.ts';
+import { readVersions } from '../../src/ui/features/build/earlier-versions.ts';
+import { KNOWN_FILES, listMachineFolders, listReleasesWith, releases } from './releases.ts';
+import { stubStorage } from './stub-storage.ts';
+
+// These tests read the files without starting a node. folders.system.test.ts starts nodes on them.
+
+/** A record has four bytes of checksum, and then its format version. */
+const VERSION_OFFSET = 4;
+
+afterEach(() => vi.unstubAllGlobals());
+
+it.each(releases)('every file of $name has a test', ({ files, expected: { replays, verdicts, storyLinks = {} } }) => {
+  const named = Object.keys({ ...replays, ...verdicts });
+  const tested = new Set(['expected.json', ...KNOWN_FILES, ...named, ...Object.entries(storyLinks).flat()]);
+  expect(files.filter((file) => !tested.has(file))).toEqual([]);
+});
+
+it.each(listReleasesWith('data-folders.tar.gz'))(
+  'the disks of $name open with their votes and logs',
+  async (release) => {
+    const folder = await release.unpack('data-folders.tar.gz');
+    for (const { folder: name, identity, hardStateVersion, vote, lastIndex } of release.expected.disks) {
+      const records = await readRecords(join(folder, name, 'disk'));
+      expect(records.get(HARD_STATE_KEY)?.[VERSION_OFFSET], name).toBe(hardStateVersion);
+      const disk = await NodeDisk.open(join(folder, name), { cluster: identity.cluster, node: identity.node });
+      await disk.close();
+      const { term, votedFor, votedForDisk, entries } = disk.recovered;
+      expect({ term, votedFor, votedForDisk }, name).toEqual(vote);
+      expect(entries.at(-1)?.index, name).toBe(lastIndex);
+      expect(await readDiskOwner(join(folder, name, 'disk')), name).toMatchObject({ value: identity });
+    }
+  },
+);
+
+it('a stored disk has the format in which a node writes its vote for another disk', () => {
+  const record = encodeHardState({ term: 1, votedFor: 'n1', votedForDisk: 'a disk', atUs: 0, lastIndex: 0 });
+  const versions = listReleasesWith('data-folders.tar.gz').flatMap(({ expected }) =>
+    expected.disks.map((disk) => disk.hardStateVersion),
+  );
+  expect(versions, 'A new format needs a folder in test/promises.').toContain(record[VERSION_OFFSET]);
+});
+
+it.each(listReleasesWith('peer-disks.json'))(
+  'with the peer-disks.json of $name, a node refuses only older copies of both disks of a peer',
+  async (release) => {
+    const folder = await mkdtemp(join(tmpdir(), 'whitewater-promises-'));
+    onTestFinished(() => rm(folder, { recursive: true }));
+    await copyFile(release.pathOf('peer-disks.json'), join(folder, PEER_DISKS));
+    const known = await PeerDisks.open(join(folder, PEER_DISKS));
+    const { node, currentDisk, earlierDisk, olderCopy } = release.expected.peerDisks;
+    const disks = {
+      currentDisk,
+      earlierDisk,
+      olderCopy,
+      olderCurrentDisk: { ...currentDisk, lastWrite: currentDisk.lastWrite - 1 },
+    };
+    const refused = Object.entries(disks).filter(([, disk]) => known.objectTo({ id: node, ...disk }) !== undefined);
+    await known.close();
+    expect(refused.map(([name]) => name)).toEqual(['olderCopy', 'olderCurrentDisk']);
+  },
+);
+
+it.each(listReleasesWith('machine-folders.tar.gz'))(
+  'the folders of host and join of $name have their secrets and valid signatures',
+  async (release) => {
+    const machines = await Promise.all(
+      (await listMachineFolders(await release.unpack('machine-folders.tar.gz'))).map(readMachine),
+    );
+    const { secret, hostSecret } = release.expected.hosted;
+    expect(machines).toMatchObject([
+      { id: 'n1', secret, hostSecret },
+      { id: 'n2', secret },
+    ]);
+    for (const machine of machines) {
+      const { list, places } = machine?.roster ?? expect.unreachable();
+      expect(isSigned(list, findGuest(list, HOST_ID)?.publicKey)).toBe(true);
+      expect(places.map((place) => isSigned(place, findGuest(list, place.id)?.publicKey))).toEqual([true, true]);
+    }
+  },
+);
+
+const linked = releases.flatMap((release) =>
+  Object.entries(release.expected.storyLinks ?? {}).map(([link, story]) => ({ release, link, story })),
+);
+
+it.each(linked)('$link of $release.name holds the story of $story', async ({ release, link, story }) => {
+  expect(await decodeStory(release.read(link).trim())).toBe(release.read(story));
+});
+
+it.each(listReleasesWith('moves-storage.json'))(
+  'Build has the earlier code that $name stored in the browser',
+  (release) => {
+    stubStorage(release.read('moves-storage.json'));
+    expect(readVersions('own').map(({ code }) => code)).toEqual(release.expected.earlierCode);
+  },
+);
