@@ -23,13 +23,25 @@ export function cutAfter(text: string, most: number): string {
   return characters.length > most ? `${splitGraphemes(characters.join('')).slice(0, -1).join('')}…` : text;
 }
 
+/** The whole graphemes among the first `length` UTF-16 code units, which is what `length` and the limits of schemas count. */
+export function startOf(text: string, length: number): string {
+  if (text.length <= length) return text;
+  let start = '';
+  // The next character can belong to the last grapheme.
+  for (const grapheme of splitGraphemes(text.slice(0, length + 2))) {
+    if (start.length + grapheme.length > length) break;
+    start += grapheme;
+  }
+  return start;
+}
+
 /** A text of another program as a part of a sentence: without line breaks and control characters, and cut if it is very long. */
 export function oneLine(text: string, maxLength = MAX_LINE): string {
   const line = text
-    .slice(0, 2 * (maxLength + 1))
+    .slice(0, 2 * maxLength)
     .replaceAll(/[\p{Cc}\p{Zl}\p{Zp}]+/gu, ' ')
     .replace(directionMarks, '');
-  return cutAfter(line, maxLength);
+  return line.length > maxLength ? `${startOf(line, maxLength)}…` : line;
 }
 
 /** The whole text, for a format in which a line break ends a record. */

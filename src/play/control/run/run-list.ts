@@ -9,6 +9,7 @@ import { ClusterError } from '../cluster-error.ts';
 import { makeNameUnique, MAX_NAME_LENGTH, nameRun } from './run-name.ts';
 import { createStore, del, entries, promisifyRequest } from 'idb-keyval';
 import { errorMessage } from '../../../core/base/errors.ts';
+import { startOf } from '../../../core/base/text.ts';
 
 /** The most saved runs. Nothing is deleted to make room. */
 export const MAX_SAVED_RUNS = 200;
@@ -112,7 +113,7 @@ export class RunList {
   }
 
   async rename(key: string, name: string): Promise<void> {
-    const short = name.trim().slice(0, MAX_NAME_LENGTH);
+    const short = startOf(name.trim(), MAX_NAME_LENGTH);
     if (short === '') throw new ClusterError('A run needs a name.');
     await this.#write(key, (present) => (isRecord(present) ? { ...present, name: short } : present));
   }

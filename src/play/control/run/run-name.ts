@@ -3,7 +3,7 @@ import { describeDifferentSettings } from '../../../core/timeline/describe/descr
 import { checkRun } from '../../../core/timeline/input/run-file.ts';
 import type { Run } from '../../../core/timeline/run/run.ts';
 import { isSameData } from '../../../core/timeline/run/world.ts';
-import { capitalize, cutAfter, pluralize, secondsOf } from '../../../core/base/text.ts';
+import { capitalize, pluralize, secondsOf, startOf } from '../../../core/base/text.ts';
 import { isByMachine } from '../../../core/timeline/run/action.ts';
 
 export const MAX_NAME_LENGTH = 160;
@@ -74,5 +74,5 @@ function describeDifferences(run: Run, other: Run): readonly string[] {
 }
 
 function shorten(text: string, length: number): string {
-  return text.length > length ? cutAfter(text, length - 1) : text;
+  return text.length > length ? `${startOf(text, length - 1)}…` : text;
 }

@@ -2,7 +2,7 @@ import { firstWhere } from '../../../core/timeline/view/outline.ts';
 import { LABEL_LINE_PX } from './lanes.ts';
 import { kindOfMark, type Mark, marksIn, nameLabel, nameMark, nameMarks } from './marks.ts';
 import { type Pen, widthOf } from './pen.ts';
-import { cutAfter, durationOf } from '../../../core/base/text.ts';
+import { durationOf, startOf } from '../../../core/base/text.ts';
 import { findMoveNumber } from '../../../core/timeline/view/move-columns.ts';
 import { findOutageEndUs } from '../../../core/timeline/view/view.ts';
 
@@ -146,7 +146,7 @@ function shorten({ context, palette }: Pen, whole: string, widthPx: number, font
   if (text === whole && widthOf(context, text, font) <= widthPx) return text;
   const letters = firstWhere(text.length, (count) => widthOf(context, `${text.slice(0, count + 1)}…`, font) > widthPx);
   const space = text.lastIndexOf(' ', letters);
-  return space > 0 ? `${text.slice(0, space)}…` : cutAfter(whole, Array.from(text.slice(0, letters)).length);
+  return `${startOf(whole, space > 0 ? space : letters)}…`;
 }
 
 /** Says for how long no write could commit, as the red rule and the caption do, if one leader was lost at the label. */

@@ -1,5 +1,5 @@
 import type { GeoProjection } from 'd3-geo';
-import { cutAfter } from '../../../core/base/text.ts';
+import { startOf } from '../../../core/base/text.ts';
 import type { NodeId } from '../../../core/raft/types.ts';
 import { type Coordinates, coordinatesOf } from '../../../core/timeline/regions/coordinates.ts';
 import { SHORT_TABLE_SOURCE, TABLE_SOURCE } from '../../../core/timeline/regions/published-table.ts';
@@ -78,7 +78,7 @@ const MAX_COVER = 0.42;
 const FREE_DISTANCE = 64;
 
 export function shorten(region: string): string {
-  return region.length > MAX_NAME_LENGTH ? cutAfter(region, MAX_NAME_LENGTH - 1) : region;
+  return region.length > MAX_NAME_LENGTH ? `${startOf(region, MAX_NAME_LENGTH - 1)}…` : region;
 }
 
 /** The box of a region's name. */

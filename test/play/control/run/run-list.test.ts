@@ -31,6 +31,14 @@ describe('The list of saved runs', () => {
     expect(runs.map(({ name }) => name)).toEqual(['Kill n1, revive n1', '5 nodes, seed 1']);
   });
 
+  it('cuts a long name between two emoji, and can read it again', async () => {
+    const { list } = memoryRuns();
+    const id = await list.add(run, { name: '🎉'.repeat(200) });
+    expect((await list.read()).runs[0]?.name).toMatch(/^🎉+…$/u);
+    await list.rename(id, `a${'🎉'.repeat(200)}`);
+    expect((await list.read()).runs[0]?.name).toMatch(/^a🎉+$/u);
+  });
+
   it('gives runs that begin alike names that say how they differ', async () => {
     const { list } = memoryRuns();
     const endingWith = (node: string, atUs: number): Run => ({
