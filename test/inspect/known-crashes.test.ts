@@ -67,13 +67,33 @@ describe('a fatal line', () => {
   });
 });
 
-it('a k3s server that has lost its lease is sent to its datastore, and not to the bug tracker', () => {
-  const lines = [
-    'F0412 08:15:02.100000    812 controllermanager.go:213] leaderelection lost',
-    'time="2021-04-12T08:15:09.000000000Z" level=info msg="Starting k3s v1.18.9+k3s1 (630bebf9)"',
-  ].map((line) => `Apr 12 08:15:09 node-1 k3s[812]: ${line}`);
+function answer(...texts: readonly string[]) {
+  const lines = texts.map((text) => `Apr 12 08:15:09 node-1 k3s[812]: ${text}`);
   const report = readEvidence([memoryFile('a.log', Buffer.from(lines.join('\n')))]);
-  const group = report && answerOf(report).groups[0];
+  return report && answerOf(report).groups[0];
+}
+
+const KLOG = 'F0412 08:15:02.100000    812 server.go:213]';
+
+it('a known symptom leaves a crash the step for its failed look-up', () => {
+  const { steps = [] } =
+    answer(`${KLOG} etcdserver: request timed out: lookup db.test on 192.0.2.2:53: no such host`) ?? {};
+  expect(steps.slice(0, 2).map(({ text }) => text)).toEqual([
+    expect.stringContaining('spelling'),
+    expect.stringContaining('elections'),
+  ]);
+});
+
+it.each([
+  ['write /var/lib/rancher/k3s/state', 'full-disk'],
+  ['inotify_add_watch /sys/fs/cgroup/memory', 'crash'],
+  ['failed to create fsnotify watcher', 'crash'],
+])('no space left for “%s” is the cause %s', (what, id) => {
+  expect(answer(`${KLOG} ${what}: no space left on device`)?.cause?.id).toBe(id);
+});
+
+it('a k3s server that has lost its lease is sent to its datastore, and not to the bug tracker', () => {
+  const group = answer(`${KLOG} leaderelection lost`);
   expect(group?.cause?.text).toMatch(/was ended by a fatal error\. A Kubernetes controller could not renew its lease/);
-  expect(group?.steps.map(({ text }) => text)).toEqual([expect.stringContaining('Look for slow syncs')]);
+  expect(group?.steps.map(({ text }) => text)).toEqual([expect.stringContaining('the datastore answered too slowly')]);
 });

@@ -5,7 +5,12 @@ import type { KnownMessage } from '../model/known-message.ts';
 export type FactsByLine = ReadonlyMap<LogLine, LineFacts>;
 
 const commonFacts: readonly FactPattern[] = [
-  { words: ['space left on device'], read: () => [{ type: 'full', what: 'disk' }], isGeneric: true },
+  {
+    words: ['space left on device'],
+    // Linux gives the same error at its limit of watched files.
+    read: (text) => (/inotify|fsnotify/.test(text) ? [] : [{ type: 'full', what: 'disk' }]),
+    isGeneric: true,
+  },
 ];
 
 function rowsOf({ facts = [], messages = [] }: SystemReader): readonly (FactPattern | KnownMessage)[] {

@@ -4,7 +4,7 @@ import type { KnownMessage } from '../../model/known-message.ts';
 import { type Phrase, say } from '../../model/phrase.ts';
 import { look, type Step } from '../../model/step.ts';
 import { type FatalKind, fatalKindOf } from '../../read/logs/alarms.ts';
-import { detailOf, explainFault } from './faults.ts';
+import { explainFault } from './faults.ts';
 import { explainCrash } from './message-weights.ts';
 import { findKiller, isCrashOver } from './restarts.ts';
 import { quote } from './spots.ts';
@@ -48,16 +48,17 @@ export function endedBy(...kinds: readonly FatalKind[]): (server: LoggedServer) 
     if (isKnown || !kinds.includes(kind)) return [];
     const [how, steps] = ends[kind];
     const message = explainCrash(server, spot);
-    const fault = message === undefined ? faultIn(spot.line.text) : undefined;
+    const fault = faultIn(spot.line.text);
     const reason = fault && explainFault(fault);
     const wasStopping = kind === 'killed' && (server.stopped?.order ?? Infinity) < spot.order;
     const more = wasStopping ? say`It had been told to stop, and may have taken too long.` : reason?.text;
+    const unknownSteps = message === undefined ? steps : [];
     const crash: Trouble = {
       id: 'crash',
       basis: 'seen',
       text: say`The ${[server.groupCrash === spot ? 'member on' : 'process of']} ${nameOf(server.self)} ${how}${more && say` ${more}`}`,
       lines: quote(kind === 'exit-code' ? server.crash.lastError : undefined, spot),
-      steps: reason === undefined ? steps : [reason.step],
+      steps: reason === undefined ? unknownSteps : [reason.step],
       last: spot,
       isPast: isCrashOver(server, spot),
     };
@@ -65,13 +66,11 @@ export function endedBy(...kinds: readonly FatalKind[]): (server: LoggedServer) 
   };
 }
 
-/** The steps of the message replace those for a crash of unknown cause. */
 function withMeaning(crash: Trouble, { meaning, steps, avoid }: KnownMessage): Trouble {
   return {
     ...crash,
-    text: say`${crash.text} ${[meaning]}${detailOf(crash.last)}`,
+    text: say`${crash.text} ${[meaning]}`,
     ownText: crash.text,
-    steps: [],
     advice: steps,
     avoid: avoid === undefined ? undefined : [avoid],
   };

@@ -121,7 +121,9 @@ export const k3sMessages: readonly KnownMessage[] = [
     meaning:
       'A Kubernetes controller could not renew its lease in time, so its process exits. That lease is not the Raft leader.',
     steps: [
-      look('Look for slow syncs or elections in the log of etcd just before, and check the load of the API server.'),
+      look(
+        'Check whether the datastore answered too slowly just before, and check the load of the API server. If the datastore is etcd, look for slow syncs or elections in its log.',
+      ),
     ],
     isGeneric: true,
     weight: 'symptom',

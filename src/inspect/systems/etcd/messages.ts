@@ -663,8 +663,8 @@ export const etcdMessages: readonly KnownMessage[] = [
   {
     id: 'etcd-leader-changed',
     words: ['etcdserver: leader changed'],
-    meaning: 'A read failed because the leader changed while it waited. The client can try again.',
-    steps: [look('If it happens often, the log of the former leader shows why.')],
+    meaning: 'A read failed because the leader changed while it waited.',
+    steps: [look('Try the read again. If it happens often, the log of the former leader shows why.')],
     weight: 'symptom',
   },
   {
@@ -687,7 +687,7 @@ export const etcdMessages: readonly KnownMessage[] = [
     id: 'etcd-request-too-large',
     words: ['request is too large'],
     pattern: /etcdserver: request is too large/,
-    meaning: 'A request is larger than --max-request-bytes, which is 1.5 MiB by default. Only that request fails.',
+    meaning: 'A request is larger than --max-request-bytes, which is 1.5 MiB by default, so etcd has refused it.',
     steps: [change('Store a smaller value, or raise the limit on all members.')],
     weight: 'symptom',
   },
