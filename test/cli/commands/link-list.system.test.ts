@@ -257,17 +257,25 @@ it.each([
 describe('The link of the task', () => {
   const task = 'https://play.example/#story=task.2';
 
-  it.each([`Name,ID,Solve ${task} and paste your link\n`, `Name,ID,${task}\n`, `Solve ${task}\nName,ID,Link\n`])(
-    'can be in a title (%#)',
-    async (heading) => {
-      expect(await readNames(`${heading}Bob,2,${task}\nAnn,1,${A}`)).toEqual(['Bob|cut', 'Ann|A']);
-    },
-  );
-
-  it('gets a row if the first student hands it in', async () => {
-    expect(await read(`Bob,${task}\nAnn,${A}`)).toEqual(['1|Bob|cut', '2|Ann|A']);
-    expect(await read(`Name:\tBob\nLink:\t${task}\nName:\tAnn\nLink:\t${A}`)).toHaveLength(4);
+  it.each([
+    [`Bob,2,${task}\nAnn,1,${A}`, ['Bob|cut', 'Ann|A']],
+    ['Bob,2,\nAnn,1,', ['Bob|-', 'Ann|-']],
+  ])('can be in the title of a column (%#)', async (body, rows) => {
+    expect(await readNames(`Name,ID,Solve ${task} and paste your link\n${body}`)).toEqual(rows);
   });
+
+  it.each([
+    `Bob,${task}\nAnn,${A}`,
+    `Bob,${task},name\nAnn,${A},ok`,
+    `Bob,Student,${task}\nCem,Student,Here: ${task},email\nAnn,Auditor,${A}`,
+    `Name:\tBob\nLink:\tHere: ${task}\nName:\tAnn\nLink:\t${A}`,
+  ])('costs no student a row who hands it in (%#)', async (text) => {
+    expect(await read(text)).toHaveLength(text.split('\n').length);
+  });
+});
+
+it('No character of a list passes for a decoded quote', async () => {
+  expect(await read(`A\uFDD0n&#xFDD0;n,${A}`)).toEqual(['1|A\uFFFDn\uFFFDn|A']);
 });
 
 it('A row of totals keeps its row, and adds no column to the note on the names', async () => {

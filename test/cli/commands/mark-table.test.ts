@@ -83,6 +83,14 @@ it('Two columns with one title stay apart', async () => {
   expect(lines.map((line) => line.slice(line.indexOf('[')))).toEqual(['[Points] [Points]', '[]       [1]', '[1]']);
 });
 
+it('Two files share the column of a title, wherever they have it', async () => {
+  const rows = [
+    ...(await rowsOf('Name,Section,Link\nAnn,A,LINK')),
+    ...(await rowsOf('Link,Name,Section\n\nLINK,Cem,B')),
+  ];
+  expect(formatMarks(rows).match(/\[.*/g)).toEqual(['[Section]', '[A]', '[B]']);
+});
+
 it('A column that stands in for one name shows in each row', async () => {
   const lines = await format('Name,Email,Link\nAnn,a@uni.example,LINK\n,b@uni.example,LINK');
   expect(lines.map((line) => line.slice(line.indexOf('[')))).toEqual(['[Email]', '[a@uni.example]', '[b@uni.example]']);

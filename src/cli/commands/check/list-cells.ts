@@ -25,13 +25,19 @@ export interface ListRow {
 export interface TitledCell {
   /** As the heading has it. Empty if the cells of its row are not below their titles. */
   readonly title: string;
-  /** The index of its column. Undefined if the cells of its row are not below their titles. */
-  readonly place?: number | undefined;
+  /** Undefined if the cells of its row are not below their titles. */
+  readonly place?: CellPlace | undefined;
   readonly text: string;
   /** True if the name of its row has this text. */
   readonly isInName: boolean;
   /** True if it is in the name only for lack of a better column. It can then be about another person. */
   readonly isGuess?: boolean;
+}
+
+interface CellPlace {
+  readonly index: number;
+  /** The number of earlier columns with the same title. */
+  readonly repeat: number;
 }
 
 interface Cell {
@@ -53,9 +59,9 @@ export function hasLink(row: ListRow): boolean {
   return row.hashes.length > 0;
 }
 
-/** Returns true if a row has the link of a run. The link of a task is that of a story. */
-export function hasRunLink(row: ListRow): boolean {
-  return row.hashes.some((hash) => /^run=/i.test(hash));
+/** Returns true if each link of a row is that of a task, and has other text in its cell, as in `Solve LINK and paste yours`. */
+export function onlyCitesTask({ hashes, cells }: ListRow): boolean {
+  return hashes.every((hash) => /^story=/i.test(hash)) && cells.every((cell) => removeRunLinks(cell) !== '');
 }
 
 /**

@@ -6,16 +6,18 @@ import { decodeHTMLStrict } from 'entities/decode';
 const SYNTAX = '",;|\\';
 /** Unicode reserves these code points for use within a program. */
 const MASKS = '\uFDD0\uFDD1\uFDD2\uFDD3\uFDD4';
+const MASK = /[\uFDD0-\uFDD4]/g;
 
 /** Decodes each entity. A tab or a line break becomes a space. */
 export function decodeEntities(text: string): string {
-  return text.replaceAll(/&#?\w+;/g, (entity) => {
-    const decoded = decodeHTMLStrict(entity);
+  const replaceMasks = (some: string): string => some.replaceAll(MASK, '\uFFFD');
+  return replaceMasks(text).replaceAll(/&#?\w+;/g, (entity) => {
+    const decoded = replaceMasks(decodeHTMLStrict(entity));
     return MASKS[SYNTAX.indexOf(decoded)] ?? decoded.replace(/\s/, ' ');
   });
 }
 
 /** Restores the characters that {@link decodeEntities} has masked. */
 export function unmask(cell: string): string {
-  return cell.replaceAll(/[\uFDD0-\uFDD4]/g, (mask) => SYNTAX.charAt(MASKS.indexOf(mask)));
+  return cell.replaceAll(MASK, (mask) => SYNTAX.charAt(MASKS.indexOf(mask)));
 }

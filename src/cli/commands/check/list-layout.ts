@@ -1,4 +1,4 @@
-import { hasLink, hasRunLink, type ListRow } from './list-cells.ts';
+import { hasLink, type ListRow, onlyCitesTask } from './list-cells.ts';
 import { describeGroups, isColumnHeading, readColumns } from './list-columns.ts';
 import { moveNames } from './list-pairs.ts';
 
@@ -34,12 +34,13 @@ export function readLayout(all: readonly ListRow[]): Layout {
 
 /** Returns the index of the row that names the columns, or -1. In doubt a line is no heading, so that a student keeps a row. */
 function findColumnHeading(rows: readonly ListRow[]): number {
-  // A title can have the link of the task.
-  const first = rows.find(hasRunLink) ?? rows.find(hasLink);
+  const [first, second] = rows.filter(hasLink);
   const above = first === undefined ? rows : rows.slice(0, rows.indexOf(first));
   const titles = countTitles(rows);
   // A single word below other text can be a label under a student's name.
-  return above.findIndex((row, at) => (row.cells.length > 1 || at <= titles) && isColumnHeading(row, first));
+  const found = above.findIndex((row, at) => (row.cells.length > 1 || at <= titles) && isColumnHeading(row, first));
+  if (found >= 0 || first === undefined) return found;
+  return first.cells.length > 1 && onlyCitesTask(first) && isColumnHeading(first, second) ? above.length : -1;
 }
 
 /** `sep=` is a line of Excel. If later lines start like titles too, they can all name students, as in `Homework of Ann`. */

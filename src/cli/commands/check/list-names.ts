@@ -35,6 +35,12 @@ export function nameRows(table: readonly TableRow[], titles: readonly string[]):
     const isShared = (widerNames.get(read(one, source))?.size ?? 0) > 1;
     return one.lacksName === true || row.hashes.length > 1 || isShared ? widen(source) : source;
   };
+  const counts = new Map<string, number>();
+  const places = titles.map((title, index) => {
+    const repeat = counts.get(title) ?? 0;
+    counts.set(title, repeat + 1);
+    return { index, repeat };
+  });
   return table.map((one) => {
     const { row, cells, hasTitles, source } = one;
     const chosen = chooseColumns(one);
@@ -44,7 +50,7 @@ export function nameRows(table: readonly TableRow[], titles: readonly string[]):
       if (text === '') return [];
       const isInName = isChosen.has(at) && readName([text]) !== '';
       const title = hasTitles ? (titles[at] ?? '') : '';
-      const place = hasTitles ? at : undefined;
+      const place = hasTitles ? places[at] : undefined;
       return { title, place, text, isInName, isGuess: isInName && title !== '' && !ownColumns.includes(at) };
     });
     return { ...row, name: source === 'all' ? row.name : read(one, chosen), columns };

@@ -28,8 +28,8 @@ export interface SortedCells {
   readonly rows: readonly RowCells[];
 }
 
-/** Titles can repeat, and two files can have different columns. */
-const columnOf = ({ place, title }: TitledCell): string => `${place} ${title}`;
+/** Titles can repeat, and two files can have the same column in different places. */
+const columnOf = ({ place, title }: TitledCell): string => `${place?.repeat} ${title}`;
 const contentOf = (cell: TitledCell): string => `${columnOf(cell)}\0${cell.text}`;
 
 export function sortCells(rows: readonly ShownRow[]): SortedCells {
@@ -39,7 +39,7 @@ export function sortCells(rows: readonly ShownRow[]): SortedCells {
   const common = findCommon(rows, needed);
   const differing = needed.filter((cell) => cell.place !== undefined && !common.has(contentOf(cell)));
   const columns = [...new Map(differing.map((cell) => [columnOf(cell), cell])).values()]
-    .sort((one, other) => (one.place ?? 0) - (other.place ?? 0))
+    .sort((one, other) => (one.place?.index ?? 0) - (other.place?.index ?? 0))
     .slice(0, MAX_COLUMNS);
   const indexes = new Map(columns.map((cell, at) => [columnOf(cell), at]));
   const sortRow = (row: ShownRow): RowCells => {
