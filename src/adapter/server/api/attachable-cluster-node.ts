@@ -222,6 +222,11 @@ export class AttachableClusterNode implements AttachableNode {
 
   #checkIsThisNode(id: NodeId): void {
     if (id === this.#node.id) return;
-    throw new CommandRefusedError(`This is ${this.#node.id}. Send this command to ${id}.`);
+    const hasAddress = this.peers().some((peer) => peer.id === id && peer.addresses.length > 0);
+    throw new CommandRefusedError(
+      hasAddress
+        ? `This is ${this.id}. Send this command to ${id}.`
+        : `${this.id} cannot pass this command on to ${id}. If a tab runs ${id}, it may be closed, asleep or still connecting.`,
+    );
   }
 }

@@ -24,8 +24,8 @@ describe('A page that is attached to a node', () => {
     return { socket, received };
   }
 
-  async function startNode(): Promise<void> {
-    nodes = new AttachedNodes(['n1']);
+  async function startNode(...peers: readonly string[]): Promise<void> {
+    nodes = new AttachedNodes(['n1', ...peers]);
     await nodes.startAll();
   }
 
@@ -51,13 +51,19 @@ describe('A page that is attached to a node', () => {
   });
 
   it('can cut the outgoing links of that node only', async () => {
-    await startNode();
+    await startNode('n2');
     const { socket, received } = await attachPage();
     const cut = (id: number, from: string): void =>
       socket.send(JSON.stringify({ type: 'command', id, action: { type: 'cut', links: [{ from, to: 'n3' }] } }));
     cut(1, 'n2');
     const refused = await eventually('it is refused', () => received.find(({ type }) => type === 'command-refused'));
     expect(refused).toMatchObject({ id: 1, reason: 'This is n1. Send this command to n2.' });
+    cut(3, 'n9');
+    const lost = await eventually('it is refused', () => received.filter(({ type }) => type === 'command-refused')[1]);
+    expect(lost).toMatchObject({
+      id: 3,
+      reason: expect.stringContaining('n1 cannot pass this command on to n9.') as unknown,
+    });
     expect(nodes.nodes.nodes.get('n1')?.faults?.cuts).toEqual([]);
     cut(2, 'n1');
     await eventually('it is done', () => received.find(({ type }) => type === 'command-done'));
