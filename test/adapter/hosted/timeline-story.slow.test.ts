@@ -31,9 +31,14 @@ function timelineOf(cluster: RemoteCluster): Timeline {
   return timeline ?? expect.fail('The page has no timeline.');
 }
 
+/** As in the page, each event is read once. The tab's node shares this thread, and the nodes drop it if that blocks for 4 s. */
+const episodesByPage = new Map<RemoteCluster, LiveEpisodes>();
+
 function listTitles(cluster: RemoteCluster): readonly string[] {
   const { deviceNames } = readPresent(cluster).clock.real ?? {};
-  const episodes = new LiveEpisodes(timelineOf(cluster), { origin: 'real', deviceNames });
+  const episodes = episodesByPage.get(cluster) ?? new LiveEpisodes(timelineOf(cluster), { origin: 'real' });
+  episodesByPage.set(cluster, episodes);
+  episodes.provenance = { origin: 'real', deviceNames };
   episodes.advance(() => true);
   return episodes.list().map((episode) => episodes.tell(episode, false).title);
 }
