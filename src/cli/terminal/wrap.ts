@@ -5,14 +5,22 @@ import { splitGraphemes } from '../../core/base/graphemes.ts';
 /** Begins each further line of a wrapped text. */
 export const INDENT = '    ';
 
+/** Latin letters, curly quotes and `…` take one column each. `string-width` is fast only for ASCII. */
+const NARROW = /^[ -~À-ſ‘’“”…]*$/;
+
+/** The number of columns that a text takes. */
+export function widthOf(text: string): number {
+  return NARROW.test(text) ? text.length : stringWidth(text);
+}
+
 /** Adds spaces up to a width. */
 export function pad(text: string, width: number): string {
-  return text + ' '.repeat(Math.max(0, width - stringWidth(text)));
+  return text + ' '.repeat(Math.max(0, width - widthOf(text)));
 }
 
 /** Cuts a text between two letters, so that it fits a width together with its `…`. */
 export function shorten(text: string, width: number): string {
-  return stringWidth(text) <= width ? text : `${splitWord(text, width - 1)[0]?.trimEnd() ?? ''}…`;
+  return widthOf(text) <= width ? text : `${splitWord(text, width - 1)[0]?.trimEnd() ?? ''}…`;
 }
 
 /** Breaks a text between words. Without `columns`, it stays one line. */
@@ -27,7 +35,7 @@ export function wrapWords(text: string, columns: number | undefined): readonly s
 export function wrap(parts: readonly string[], columns = Infinity): readonly string[] {
   if (columns === Infinity) return [parts.join(' ').trimEnd()];
   const room = Math.max(1, columns - INDENT.length);
-  const fits = (text: string, width: number): boolean => stringWidth(text.trimEnd()) <= width;
+  const fits = (text: string, width: number): boolean => widthOf(text.trimEnd()) <= width;
   const pieces = parts.flatMap((part, at) => {
     if (fits(part, at === 0 ? columns : room)) return part;
     return part.split(' ').flatMap((word) => (fits(word, room) ? word : splitWord(word, room)));
@@ -36,13 +44,13 @@ export function wrap(parts: readonly string[], columns = Infinity): readonly str
   let line = '';
   let width = 0;
   for (const piece of pieces) {
-    const visible = stringWidth(piece.trimEnd());
+    const visible = widthOf(piece.trimEnd());
     if (visible > 0 && width + visible > columns) {
       lines.push(line.trimEnd());
       [line, width] = [INDENT, INDENT.length];
     }
     line += `${piece} `;
-    width += stringWidth(piece) + 1;
+    width += widthOf(piece) + 1;
   }
   return [...lines, line.trimEnd()];
 }
@@ -52,7 +60,7 @@ function splitWord(word: string, room: number): readonly string[] {
   let piece = '';
   let width = 0;
   for (const letter of splitGraphemes(word)) {
-    const more = stringWidth(letter);
+    const more = widthOf(letter);
     if (piece !== '' && width + more > room) {
       pieces.push(piece);
       [piece, width] = ['', 0];

@@ -4,7 +4,7 @@ import type { TitledCell } from './list-cells.ts';
 /** A row has a place for each column, even if its cell is empty. So this limits the size of the table. */
 const MAX_COLUMNS = 100;
 
-/** What a result says about its row. */
+/** The row of one result. */
 interface ShownRow {
   readonly source: string;
   readonly cells?: readonly TitledCell[] | undefined;
