@@ -58,10 +58,11 @@ export function sortCells(rows: readonly ShownRow[]): SortedCells {
 /** The cells of a single student stay beside that student's result. */
 function findCommon(rows: readonly ShownRow[], needed: readonly TitledCell[]): ReadonlyMap<string, TitledCell> {
   if (rows.every(({ source }) => source === rows[0]?.source)) return new Map();
-  let common = new Map(needed.map((cell) => [contentOf(cell), cell]));
+  const common = new Map(needed.map((cell) => [contentOf(cell), cell]));
   for (const { cells = [] } of rows) {
-    const before = common;
-    common = new Map(cells.map((cell) => [contentOf(cell), cell] as const).filter(([content]) => before.has(content)));
+    if (common.size === 0) break;
+    const own = new Set(cells.map(contentOf));
+    for (const content of common.keys()) if (!own.has(content)) common.delete(content);
   }
   return common;
 }
