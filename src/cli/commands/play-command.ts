@@ -14,7 +14,8 @@ import { builtPageFolder } from '../../adapter/server/system/installation.ts';
 import { onStopSignal } from '../terminal/signals.ts';
 import { manualHelp } from '../help/manual-help.ts';
 import { helpText } from '../help/help-text.ts';
-import { closeServer, createFileServer, listenLocally } from '../../adapter/server/api/file-server.ts';
+import { createFileListener } from '../../adapter/server/api/file-server.ts';
+import { serveLocalhost } from '../page/serve-localhost.mjs';
 import { quoteWord } from '../terminal/shell-words.ts';
 
 const help = `
@@ -65,9 +66,9 @@ async function servePlayground(file: string | undefined, options: PlayOptions, t
   // This page holds no token, so slides may embed it.
   const handlePage = createPageHandler(builtPageFolder, (html) => html, {});
   if (handlePage === undefined) return refuse(NO_PLAYGROUND);
-  const server = createFileServer(offered?.handle, handlePage);
+  let close: () => void;
   try {
-    await listenLocally(server, port);
+    close = await serveLocalhost(port, createFileListener(offered?.handle, handlePage));
   } catch (error) {
     return refuse(
       describeListenError(error, port, file === undefined ? 'whitewater play' : `whitewater play ${quoteWord(file)}`),
@@ -79,6 +80,6 @@ async function servePlayground(file: string | undefined, options: PlayOptions, t
   terminal.note('Press Ctrl-C to stop.\n');
   if (options.open && process.stdout.isTTY) openBrowser(page);
   await stopped;
-  closeServer(server);
+  close();
   return EXIT.ok;
 }

@@ -1,13 +1,13 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { findOnPath } from '../../../scripts/programs/find-program.mjs';
 import { SERVED_PAGE_MARK } from '../../../src/adapter/protocol/served-page-mark.ts';
 import { reservePorts } from '../../support/free-ports.ts';
+import { holdPort, localAddresses, localHosts } from '../../support/localhost.ts';
 import { runInProcess } from '../run-in-process.ts';
 import { program, RunningCommand, runWhitewater } from '../run-whitewater.ts';
 import { quoteForSh, STOPPED_CODE } from '../../support/platform.ts';
@@ -70,10 +70,18 @@ describe('whitewater play', () => {
     expect(await once(terminal, 'exit')).toEqual([0, null]);
   });
 
-  it('says in one sentence that the port is in use', async () => {
-    const other = createServer().listen(port, '127.0.0.1');
-    onTestFinished(() => void other.close());
-    await once(other, 'listening');
+  it('serves both addresses of localhost, also with the many cookies of other apps', async () => {
+    const command = new RunningCommand(['play', `--port=${port}`], env);
+    onTestFinished(() => void command.child.kill());
+    await expect.poll(() => command.out).toContain('Whitewater runs at');
+    for (const host of localHosts) {
+      const page = await fetch(`http://${host}:${port}/`, { headers: { cookie: 'a=b; '.repeat(10_000) } });
+      expect(await page.text(), host).toContain('<title>Whitewater');
+    }
+  });
+
+  it.each(localAddresses)('says in one sentence that the port is in use on %s', async (address) => {
+    await holdPort(port, address);
     expect(await runWhitewater(['play', `--port=${port}`], env)).toEqual({
       code: 2,
       out: '',

@@ -1,0 +1,31 @@
+// This file is JavaScript, because `npm start` runs it before anything is installed or built.
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+
+/** A browser sends the cookies of all apps on localhost, whatever their ports. Node.js refuses more than 16 KiB by default. */
+const MAX_HEADER_BYTES = 1024 * 1024;
+
+/**
+ * Serves the port on both addresses of `localhost`. A browser tries either, so another app that held one could answer in our place.
+ * Serves 127.0.0.1 alone if the machine cannot listen on ::1. Rejects, and holds nothing, if either address is in use.
+ *
+ * @param {number} port
+ * @param {import('node:http').RequestListener} handle
+ * @returns {Promise<() => void>} stops listening, and ends all connections
+ */
+export async function serveLocalhost(port, handle) {
+  const create = () => createServer({ maxHeaderSize: MAX_HEADER_BYTES }, handle);
+  const [ipv4, ipv6] = [create(), create()];
+  const close = () => {
+    for (const server of [ipv4, ipv6]) server.close().closeAllConnections();
+  };
+  await once(ipv4.listen(port, '127.0.0.1'), 'listening');
+  try {
+    await once(ipv6.listen(port, '::1'), 'listening');
+  } catch (error) {
+    if (/** @type {NodeJS.ErrnoException} */ (error).code !== 'EADDRINUSE') return close;
+    close();
+    throw error;
+  }
+  return close;
+}

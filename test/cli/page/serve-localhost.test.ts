@@ -1,0 +1,35 @@
+import { Server } from 'node:net';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { serveLocalhost } from '../../../src/cli/page/serve-localhost.mjs';
+import { reservePorts } from '../../support/free-ports.ts';
+import { holdPort, localAddresses } from '../../support/localhost.ts';
+
+it.each(localAddresses)('no other program can take %s until the server is closed', async (address) => {
+  const port = await reservePorts(1);
+  const close = await serveLocalhost(port, (_request, response) => response.end());
+  onTestFinished(close);
+  await expect(holdPort(port, address)).rejects.toMatchObject({ code: 'EADDRINUSE' });
+  close();
+  await holdPort(port, address);
+});
+
+it.each(localAddresses)('a port that is in use on %s is refused, and the other address stays free', async (address) => {
+  const port = await reservePorts(1);
+  await holdPort(port, address);
+  await expect(serveLocalhost(port, () => undefined)).rejects.toMatchObject({ code: 'EADDRINUSE' });
+  for (const other of localAddresses) if (other !== address) await holdPort(port, other);
+});
+
+it.each(['EADDRNOTAVAIL', 'EAFNOSUPPORT', 'EACCES'])('127.0.0.1 is served alone after %s on ::1', async (code) => {
+  const port = await reservePorts(1);
+  const listenReally = Reflect.get(Server.prototype, 'listen');
+  const listen = vi.spyOn(Server.prototype, 'listen');
+  onTestFinished(() => listen.mockRestore());
+  listen.mockImplementationOnce(listenReally).mockImplementationOnce(function (this: Server) {
+    process.nextTick(() => this.emit('error', Object.assign(new Error(code), { code })));
+    return this;
+  });
+  onTestFinished(await serveLocalhost(port, (_request, response) => response.end('served')));
+  expect(listen).toHaveBeenLastCalledWith(port, '::1');
+  expect(await (await fetch(`http://127.0.0.1:${port}/`)).text()).toBe('served');
+});
