@@ -4,6 +4,7 @@ import { build, defineConfig, normalizePath, type Plugin, type Rolldown } from '
 import { oldBrowserNotice } from './scripts/browsers/notice.mjs';
 import { buildTarget } from './scripts/browsers/oldest.mjs';
 import { keepByteOrderMarks } from './scripts/build/byte-order-mark.mjs';
+import { indexLast } from './scripts/build/index-last.ts';
 import { addWorkerLicenses, completeLicenses } from './scripts/build/licenses.mjs';
 import { linkPreview } from './scripts/build/link-preview.mjs';
 import { manualPages } from './scripts/manual/plugin.ts';
@@ -217,6 +218,7 @@ export default defineConfig({
     licenseTexts(),
     manualPages(licenseFile, [workerModuleList()]),
     keepByteOrderMarks(),
+    indexLast(),
   ],
   resolve: {
     // The policy forbids eval, and this build of msgpackr does not try it.

@@ -8,7 +8,8 @@ import { completeLicenses } from './licenses.mjs';
 import { root } from '../root.mjs';
 
 const folder = `${root}dist-node`;
-const bundle = `${folder}/whitewater.mjs`;
+/** The scripts take this file as proof of a whole build. */
+const bundleName = 'whitewater.mjs';
 /** The list of source files of the bundle. */
 const sourceList = `${folder}/sources.json`;
 
@@ -24,7 +25,7 @@ const buildFiles = [
 
 /** Returns whether the command is built from the current sources. */
 export async function isBundleFresh() {
-  const builtMs = await lastModifiedMs(bundle);
+  const builtMs = await lastModifiedMs(`${folder}/${bundleName}`);
   const text = await readFile(sourceList, 'utf8').catch(() => undefined);
   if (builtMs === 0 || text === undefined) return false;
   const sources = /** @type {string[]} */ (JSON.parse(text));
@@ -171,7 +172,7 @@ export function sourcesAmong(ids, projectFolder, paths = nodePath) {
 
 /**
  * Bundles the command and the module that programs import to plain JavaScript, so that they need no loader. Writes the entry modules
- * last, so that two processes can build at once.
+ * after their chunks, so that two processes can build at once. The command's is the last, so that an interrupted build is repeated.
  */
 export async function buildBundle() {
   const startedAt = new Date();
@@ -202,7 +203,8 @@ export async function buildBundle() {
   await write(licenseFile, command.licenses);
   for (const { fileName, code, isEntry } of chunks) if (!isEntry) await write(fileName, code);
   await write('sources.json', JSON.stringify([...new Set(sourcesAmong(modules, root)), ...buildFiles]));
-  for (const { fileName, code, isEntry } of chunks) if (isEntry) await write(fileName, code);
+  for (const { fileName, code, isEntry } of chunks) if (isEntry && fileName !== bundleName) await write(fileName, code);
+  for (const { fileName, code } of chunks) if (fileName === bundleName) await write(fileName, code);
   const names = new Set(chunks.map(({ fileName }) => fileName));
   for (const name of await readdir(folder)) {
     // Keeps the type declarations and the list of sources.

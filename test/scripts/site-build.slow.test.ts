@@ -1,11 +1,21 @@
-import { spawnSync } from 'node:child_process';
-import { mkdtemp, readdir, rm } from 'node:fs/promises';
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, watch } from 'node:fs';
+import { cp, mkdir, mkdtemp, readdir, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { root } from '../../scripts/root.mjs';
+import { linkFolder } from '../support/platform.ts';
 
-it('the site builds from another working directory, as `whitewater play` does after a change', async () => {
+async function listNewerFiles(folder: string, proof: string): Promise<string[]> {
+  const { ctimeMs } = await stat(join(folder, proof));
+  const names = await readdir(folder, { recursive: true });
+  const stats = await Promise.all(names.map((name) => stat(join(folder, name))));
+  return names.filter((_name, at) => (stats[at]?.ctimeMs ?? 0) > ctimeMs);
+}
+
+it('the site builds from another working directory, as `whitewater play` does, and writes index.html last', async () => {
   const cwd = await mkdtemp(join(tmpdir(), 'whitewater-site-'));
   onTestFinished(() => rm(cwd, { recursive: true }));
   const args = [join(root, 'node_modules/vite/bin/vite.js'), 'build', root, '--outDir', cwd, '--logLevel', 'error'];
@@ -13,4 +23,51 @@ it('the site builds from another working directory, as `whitewater play` does af
   const { status, stderr } = spawnSync(process.execPath, args, { cwd, env, encoding: 'utf8' });
   expect(status, stderr).toBe(0);
   expect(await readdir(cwd)).toEqual(expect.arrayContaining(['index.html', 'manual', 'parts.json']));
+  expect(await listNewerFiles(cwd, 'index.html')).toEqual([]);
+});
+
+it('a build of the site that is killed after its first scripts leaves no index.html, not even the earlier one', async () => {
+  const outDir = await mkdtemp(join(tmpdir(), 'whitewater-site-'));
+  onTestFinished(() => rm(outDir, { recursive: true }));
+  await writeFile(join(outDir, 'index.html'), 'built earlier');
+  const args = ['node_modules/vite/bin/vite.js', 'build', '--outDir', outDir];
+  const env = { ...process.env, NODE_ENV: 'production' };
+  const build = spawn(process.execPath, args, { cwd: root, env, stdio: 'ignore' });
+  const ended = once(build, 'close');
+  const watcher = watch(outDir, () => existsSync(join(outDir, 'parts.json')) && build.kill('SIGKILL'));
+  await ended;
+  watcher.close();
+  expect(await readdir(outDir)).toContain('parts.json');
+  expect(existsSync(join(outDir, 'manual/index.html')), 'the build was interrupted').toBe(false);
+  expect(await readdir(outDir)).not.toContain('index.html');
+});
+
+it('the build of the command writes whitewater.mjs last', async () => {
+  const copy = await mkdtemp(join(tmpdir(), 'whitewater-bundle-'));
+  onTestFinished(() => rm(copy, { recursive: true }));
+  for (const name of [
+    'bin',
+    'scripts',
+    'src',
+    'examples',
+    'docs',
+    'tsconfig',
+    'tsconfig.json',
+    'package.json',
+    'LICENSE',
+  ]) {
+    await cp(join(root, name), join(copy, name), { recursive: true });
+  }
+  await linkFolder(join(root, 'node_modules'), join(copy, 'node_modules'));
+  // A folder in the place of a file stops the build there.
+  for (const name of ['exam-thread.mjs', 'node-thread.mjs']) {
+    await rm(join(copy, 'dist-node'), { recursive: true, force: true });
+    await mkdir(join(copy, 'dist-node', name), { recursive: true });
+    const { stderr } = spawnSync(process.execPath, ['bin/whitewater.mjs', '--version'], {
+      cwd: copy,
+      encoding: 'utf8',
+    });
+    expect(stderr).toContain(`${name}.`);
+    expect(await readdir(join(copy, 'dist-node'))).not.toContain('whitewater.mjs');
+  }
 });
