@@ -11,10 +11,24 @@ function giveUp(sentence) {
   process.exit(2);
 }
 
+/**
+ * Returns whether a due build can work. If not, an earlier build is used.
+ *
+ * @param {'site' | 'command'} part
+ * @param {string} proof the file that a whole build leaves
+ */
+async function canBuild(part, proof) {
+  const obstacle = (await import('../scripts/build/obstacles.mjs')).findObstacle();
+  if (obstacle === undefined) return true;
+  if (!existsSync(root + proof)) giveUp(obstacle);
+  console.error(`${obstacle} Until then the ${part} is used as it was built.`);
+  return false;
+}
+
 /** Builds the playground of a checkout if it is older than its sources. */
 async function refreshSite() {
   const { checkSite } = await import('../scripts/build/check-site.mjs');
-  if ((await checkSite()) === 'fresh') return;
+  if ((await checkSite()) === 'fresh' || !(await canBuild('site', 'dist/index.html'))) return;
   console.error('Building the site (vite build)');
   const { build } = await import('vite');
   await build({ root, logLevel: 'error' });
@@ -29,7 +43,7 @@ if (existsSync(`${root}scripts/build/node-bundle.mjs`)) {
   const { isWritable } = await import('../scripts/install/writable.mjs');
   if (existsSync(`${root}node_modules/vite`) && isWritable()) {
     const { buildBundle, isBundleFresh } = await import('../scripts/build/node-bundle.mjs');
-    if (!(await isBundleFresh())) await buildBundle();
+    if (!(await isBundleFresh()) && (await canBuild('command', 'dist-node/whitewater.mjs'))) await buildBundle();
     if (['play', 'host', 'join'].includes(process.argv[2] ?? '')) await refreshSite();
   } else if (!existsSync(`${root}dist-node/whitewater.mjs`)) {
     giveUp(`The command is not built yet: run npm install in ${root} first, as the owner of that folder.`);

@@ -2,57 +2,71 @@
 // neither the network nor a folder that this user can write to.
 import './node-version.mjs';
 import { existsSync } from 'node:fs';
-import { createServer as createWebServer } from 'node:http';
-import { createServer } from 'node:net';
 import { parseArgs } from 'node:util';
-import { installMissing } from './install/install.mjs';
-import { root } from './root.mjs';
-import { runInstalled } from './programs/run-program.mjs';
+import { serveLocalhost } from '../src/cli/page/serve-localhost.mjs';
+import { buildSite } from './build/build-site.mjs';
 import { checkSite } from './build/check-site.mjs';
-import { onStop } from './programs/stop.mjs';
+import { installMissing } from './install/install.mjs';
 import { isWritable } from './install/writable.mjs';
+import { onStop } from './programs/stop.mjs';
+import { root } from './root.mjs';
 
-const host = '127.0.0.1';
+/** The server needs a site and two packages. */
+function canServe() {
+  return ['dist/index.html', 'node_modules/compression', 'node_modules/sirv'].every((path) => existsSync(root + path));
+}
+
+/**
+ * @param {string} problem why the site cannot be built now
+ * @returns {string | undefined} the problem, if there is no earlier site to serve
+ */
+function keepEarlierSite(problem) {
+  if (!canServe()) return problem;
+  console.log(`${problem} Until then the site is served as it was built.`);
+  return undefined;
+}
 
 /**
  * Builds the site if it is older than its sources.
  *
  * @returns {Promise<string | undefined>} why there is no site
  */
-async function buildSite() {
-  const site = await checkSite();
-  // The server needs two packages.
-  const canServe =
-    site !== 'missing' && ['compression', 'sirv'].every((name) => existsSync(`${root}node_modules/${name}`));
-  if (canServe && site === 'fresh') return undefined;
-  if (canServe && !isWritable()) {
+async function refreshSite() {
+  if (canServe() && (await checkSite()) === 'fresh') return undefined;
+  if (canServe() && !isWritable()) {
     console.log(`This user cannot write to ${root}, so the site is served as it was built.`);
     return undefined;
   }
   const missing = await installMissing('product');
-  if (missing !== undefined && canServe) console.log(`${missing} Until then the site is served as it was built.`);
-  if (missing !== undefined) return canServe ? undefined : missing;
+  if (missing !== undefined) return keepEarlierSite(missing);
   // An installation of all packages builds a missing site.
   if ((await checkSite()) === 'fresh') return undefined;
   if (!isWritable()) {
     return `The site is not built, and this user cannot write to ${root}. Run npm run build there as its owner.`;
   }
-  console.log('Building the site (vite build)');
-  const { ok, output } = await runInstalled('vite/bin/vite.js', ['build'], { capture: true });
-  return ok ? undefined : `${output.trimEnd()}\nThe site could not be built. See the output above.`;
+  const failure = await buildSite();
+  return failure?.isObstacle === true ? keepEarlierSite(failure.message) : failure?.message;
 }
 
 /**
+ * Exits with a message if the port cannot be opened.
+ *
  * @param {number} port
- * @returns {Promise<boolean>}
+ * @param {import('node:http').RequestListener} handle
  */
-function isFree(port) {
-  return new Promise((resolve) => {
-    const probe = createServer()
-      .once('error', () => resolve(false))
-      .once('listening', () => probe.close(() => resolve(true)))
-      .listen(port, host);
-  });
+async function serve(port, handle) {
+  try {
+    return await serveLocalhost(port, handle);
+  } catch (error) {
+    const { code, message } = /** @type {NodeJS.ErrnoException} */ (error);
+    const other = `another port: npm start ${port < 1024 || port === 65535 ? 5173 : port + 1}`;
+    console.error(
+      code === 'EADDRINUSE'
+        ? `Port ${port} is in use. Stop the program that uses it, or choose ${other}`
+        : `Port ${port} cannot be opened (${message}). Choose ${other}`,
+    );
+    return process.exit(1);
+  }
 }
 
 /** @returns {never} */
@@ -93,13 +107,10 @@ function readPort() {
 }
 
 const port = readPort();
-if (!(await isFree(port))) {
-  console.error(
-    `Port ${port} is in use. Stop the program that uses it, or choose another port: npm start ${port === 65535 ? 5173 : port + 1}`,
-  );
-  process.exit(1);
-}
-const problem = await buildSite();
+// A port that is in use is refused before the wait for the build.
+const closeProbe = await serve(port, (_request, response) => response.destroy());
+closeProbe();
+const problem = await refreshSite();
 if (problem !== undefined) {
   console.error(problem);
   process.exit(1);
@@ -115,10 +126,9 @@ const serveFile = sirv(`${root}dist`, {
     if (path.startsWith('/assets/')) response.setHeader('Cache-Control', 'public, max-age=31536000, immutable');
   },
 });
-const server = createWebServer((request, response) => compress(request, response, () => serveFile(request, response)));
-server.listen(port, host, () => console.log(`Whitewater runs at http://localhost:${port}/`));
-
+const close = await serve(port, (request, response) => compress(request, response, () => serveFile(request, response)));
 onStop(() => {
-  server.close();
+  close();
   process.exit(0);
 });
+console.log(`Whitewater runs at http://localhost:${port}/`);

@@ -1,4 +1,4 @@
-import { runProgram } from '../programs/run-program.mjs';
+import { runNpm } from '../programs/run-npm.mjs';
 
 /** How long the registry may take, milliseconds. */
 const timeoutMs = 8_000;
@@ -9,12 +9,7 @@ const timeoutMs = 8_000;
  * @returns {Promise<{ answered: false } | { answered: true, advisories: readonly string[] }>} one line per advisory
  */
 export async function findAdvisories() {
-  const npm = process.env['npm_execpath'];
-  const args = ['audit', '--json', '--fetch-retries=0', `--fetch-timeout=${timeoutMs}`];
-  const { output } =
-    npm === undefined
-      ? await runProgram('npm', args, { capture: true, shell: process.platform === 'win32' })
-      : await runProgram(process.execPath, [npm, ...args], { capture: true });
+  const { output } = await runNpm(['audit', '--json', '--fetch-retries=0', `--fetch-timeout=${timeoutMs}`]);
   return readAudit(output);
 }
 

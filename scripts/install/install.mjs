@@ -2,7 +2,9 @@ import { existsSync } from 'node:fs';
 import { copyFile, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { readProductManifest } from './product-packages.mjs';
 import { root } from '../root.mjs';
-import { runProgram } from '../programs/run-program.mjs';
+import { checkSite } from '../build/check-site.mjs';
+import { findPathObstacle } from '../build/obstacles.mjs';
+import { runNpm } from '../programs/run-npm.mjs';
 import { isWritable } from './writable.mjs';
 
 /** @typedef {{ packages: Record<string, { version?: string, integrity?: string, optional?: boolean }> }} LockFile */
@@ -18,6 +20,12 @@ async function readLock(path) {
     return undefined;
   }
 }
+
+/** Each leaves its file in node_modules. */
+const otherInstallers = [
+  { name: 'pnpm', file: '.modules.yaml' },
+  { name: 'Yarn', file: '.yarn-integrity' },
+];
 
 /** @typedef {'all' | 'product'} Packages `product` leaves out the tools of tests and checks. */
 
@@ -63,12 +71,21 @@ export async function installMissing(packages) {
   if (!isWritable()) {
     return `Packages are missing, and this user cannot write to ${root}. Run npm ci there as its owner.`;
   }
+  const obstacle = findPathObstacle();
+  if (obstacle !== undefined && (await checkSite()) !== 'fresh') return obstacle;
   const isFirst = !existsSync(`${root}node_modules`);
   // `npm ci` deletes the present packages first, so without a network it would only do harm.
-  if (!isFirst && !(await canReachRegistry())) return offline;
+  if (!isFirst && !(await canReachRegistry())) return (await canRunNpm()) ? offline : noNpm;
+  const other = otherInstallers.find(({ file }) => existsSync(`${root}node_modules/${file}`));
+  if (other !== undefined) {
+    console.log(
+      `Replacing the packages of ${other.name} with those of package-lock.json, which Whitewater is tested with.`,
+    );
+  }
   console.log('Installing packages (npm ci)');
   const { ok, output } = await (isFirst && packages === 'product' ? installProduct() : installPackages(root, true));
   if (ok) return undefined;
+  if (!(await canRunNpm())) return noNpm;
   if (/\b(?:ENOTFOUND|EAI_AGAIN|ECONNREFUSED|ENETUNREACH|ETIMEDOUT)\b/.test(output)) return offline;
   return `${output.trimEnd()}\nnpm could not install the packages. See its output above.`;
 }
@@ -99,8 +116,14 @@ async function installProduct() {
 
 const offline = 'Packages are missing, and npm cannot reach its registry. Connect to the network, and try again.';
 
+const noNpm = 'Packages are missing, and npm cannot be started: install npm, and try again.';
+
+async function canRunNpm() {
+  return (await runNpm(['--version'])).ok;
+}
+
 async function canReachRegistry() {
-  return (await runNpm(['view', 'sirv', 'version', '--fetch-retries=1', '--fetch-timeout=10000'], root, true)).ok;
+  return (await runNpm(['view', 'sirv', 'version', '--fetch-retries=1', '--fetch-timeout=10000'])).ok;
 }
 
 /**
@@ -110,19 +133,5 @@ async function canReachRegistry() {
  * @param {boolean} [capture] whether to collect the output instead of printing it
  */
 export function installPackages(cwd, capture = false) {
-  return runNpm(['ci', '--include=dev', '--no-audit', '--no-fund'], cwd, capture);
-}
-
-/**
- * If npm started this process, its path is in the environment and works on every system.
- *
- * @param {readonly string[]} args
- * @param {string} cwd
- * @param {boolean} capture
- */
-function runNpm(args, cwd, capture) {
-  const npm = process.env['npm_execpath'];
-  return npm === undefined
-    ? runProgram('npm', args, { cwd, capture, shell: process.platform === 'win32' })
-    : runProgram(process.execPath, [npm, ...args], { cwd, capture });
+  return runNpm(['ci', '--include=dev', '--no-audit', '--no-fund'], { cwd, capture });
 }

@@ -3,12 +3,19 @@
 import { existsSync } from 'node:fs';
 import { chmod, mkdir, rm, symlink } from 'node:fs/promises';
 import { buildBundle, isBundleFresh } from '../build/node-bundle.mjs';
+import { findObstacle } from '../build/obstacles.mjs';
 import { root } from '../root.mjs';
 
 // Without the development packages nothing can be built. The command reports that when it is called.
 if (existsSync(`${root}node_modules/vite`)) {
-  if (!(await isBundleFresh())) await buildBundle();
-  if (!existsSync(`${root}dist/index.html`)) {
+  const [hasBundle, hasSite] = [await isBundleFresh(), existsSync(`${root}dist/index.html`)];
+  const obstacle = hasBundle && hasSite ? undefined : findObstacle();
+  if (obstacle !== undefined) {
+    console.error(obstacle);
+    process.exit(1);
+  }
+  if (!hasBundle) await buildBundle();
+  if (!hasSite) {
     // The variable may belong to the program that installs this package.
     delete process.env['SITE_URL'];
     const { build } = await import('vite');

@@ -5,6 +5,7 @@ import { writeFile } from 'node:fs/promises';
 import { parse } from 'node:path';
 import { chromium } from 'playwright-core';
 import { preview } from 'vite';
+import { buildSite } from '../build/build-site.mjs';
 import { checkSite } from '../build/check-site.mjs';
 import { ensureChromium, NO_BROWSER } from '../programs/chromium.mjs';
 import { ensureInstalled } from '../install/install.mjs';
@@ -25,8 +26,11 @@ if (unknown !== undefined) {
 
 await ensureInstalled();
 if ((await checkSite()) !== 'fresh') {
-  const { ok, output } = await runInstalled('vite/bin/vite.js', ['build'], { capture: true });
-  if (!ok) throw new Error(output);
+  const failure = await buildSite();
+  if (failure !== undefined) {
+    console.error(failure.message);
+    process.exit(1);
+  }
 }
 const site = await preview({ root, logLevel: 'error', preview: { host: '127.0.0.1', port: 0 } });
 // Letters that are fitted to the pixels of one screen look wrong when the picture is scaled.

@@ -1,5 +1,6 @@
 // The steps that test.mjs and soak.mjs share.
 import { mkdir, rm } from 'node:fs/promises';
+import { buildSite } from '../build/build-site.mjs';
 import { checkSite } from '../build/check-site.mjs';
 import { ensureInstalled } from '../install/install.mjs';
 import { ensureChromium, NO_BROWSER } from '../programs/chromium.mjs';
@@ -44,9 +45,9 @@ export async function prepareTests(tiers, isBrowserRequired) {
 /** @returns {Promise<Counts>} */
 export async function ensureSite() {
   if ((await checkSite()) === 'fresh') return { passed: 0, failed: 0 };
-  const { ok, output } = await runInstalled('vite/bin/vite.js', ['build'], { capture: true });
-  if (!ok) console.log(output.trimEnd());
-  return once(ok);
+  const failure = await buildSite();
+  if (failure !== undefined) console.log(failure.message);
+  return once(failure === undefined);
 }
 
 /**

@@ -1,31 +1,41 @@
 import { execFile } from 'node:child_process';
-import { cp, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { cp, mkdir, mkdtemp, realpath, rename, rm, utimes, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { eventually } from '../support/eventually.ts';
 import { reservePorts } from '../support/free-ports.ts';
-import { linkFolder } from '../support/platform.ts';
-import { findFreePorts } from '../../src/adapter/server/net/free-ports.ts';
+import { holdPort, localAddresses, localHosts } from '../support/localhost.ts';
+import { isPosix, linkFolder } from '../support/platform.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 
+// npm gives up on one package sooner than on hundreds. No cache has this version.
+const manifest = { type: 'module', devDependencies: { sirv: '0.0.0-missing' } };
+const packages = { '': manifest, 'node_modules/sirv': { version: '0.0.0-missing', dev: true } };
+const lock = JSON.stringify({ lockfileVersion: 3, packages });
+
+let folder = '';
 /** A checkout without packages, on a machine without a network. */
 let checkout = '';
-beforeAll(async () => {
-  checkout = await mkdtemp(join(tmpdir(), 'whitewater-start-'));
-  await cp(join(root, 'scripts'), join(checkout, 'scripts'), { recursive: true });
-  // npm gives up on one package sooner than on hundreds. No cache has this version.
-  const manifest = { devDependencies: { sirv: '0.0.0-missing' } };
-  const packages = { '': manifest, 'node_modules/sirv': { version: '0.0.0-missing', dev: true } };
-  await writeFile(join(checkout, 'package.json'), JSON.stringify(manifest));
-  await writeFile(join(checkout, 'package-lock.json'), JSON.stringify({ lockfileVersion: 3, packages }));
+beforeEach(async () => {
+  folder = await realpath(await mkdtemp(join(tmpdir(), 'whitewater-start-')));
+  checkout = join(folder, 'clone');
+  for (const path of ['bin', 'scripts', 'src/cli/page/serve-localhost.mjs']) {
+    await cp(join(root, path), join(checkout, path), { recursive: true });
+  }
+  await writeFiles({ 'package.json': JSON.stringify(manifest), 'package-lock.json': lock });
 });
-afterEach(async () => {
-  for (const name of ['dist', 'node_modules']) await rm(join(checkout, name), { recursive: true, force: true });
-});
-afterAll(() => rm(checkout, { recursive: true }));
+afterEach(() => rm(folder, { recursive: true, maxRetries: 5 }));
+
+async function writeFiles(files: Readonly<Record<string, string>>): Promise<void> {
+  for (const [path, text] of Object.entries(files)) {
+    await mkdir(dirname(join(checkout, path)), { recursive: true });
+    await writeFile(join(checkout, path), text);
+  }
+}
 
 async function linkServerPackages(): Promise<void> {
   await mkdir(join(checkout, 'node_modules'));
@@ -34,33 +44,156 @@ async function linkServerPackages(): Promise<void> {
   }
 }
 
-describe('npm start without packages and without a network', () => {
-  const start = async (
-    args: readonly string[] = [],
-    settings: NodeJS.ProcessEnv = {},
-  ): Promise<{
-    readonly port: number;
-    readonly output: () => string;
-    readonly stop: () => void;
-  }> => {
-    const port = await findFreePorts(1);
-    const env = {
-      ...process.env,
-      PORT: String(port),
-      npm_config_registry: 'http://127.0.0.1:1',
-      npm_config_fetch_retries: '0',
-      ...settings,
-    };
-    let output = '';
-    const child = execFile(process.execPath, ['scripts/start.mjs', ...args], { cwd: checkout, env });
-    const collect = (text: string): void => {
-      output += text;
-    };
-    child.stdout?.on('data', collect);
-    child.stderr?.on('data', collect);
-    return { port, output: () => output, stop: () => child.kill() };
+/** Installs stand-ins for the bundler: the module that Vite loads, and its program. */
+async function installBundler(module: string, program = ''): Promise<void> {
+  await linkServerPackages();
+  await writeFiles({
+    'node_modules/.package-lock.json': lock,
+    'node_modules/lightningcss/index.js': '',
+    'node_modules/vite/index.js': module,
+    'node_modules/vite/bin/vite.js': program,
+  });
+}
+
+async function writeStaleSite(): Promise<void> {
+  await writeFiles({ 'dist/index.html': 'built earlier' });
+  await utimes(join(checkout, 'dist/index.html'), 1, 1);
+}
+
+async function start(args: readonly string[] = [], settings: NodeJS.ProcessEnv = {}, script = 'scripts/start.mjs') {
+  const port = await reservePorts(1);
+  const env = {
+    ...process.env,
+    PORT: String(port),
+    npm_config_registry: 'http://127.0.0.1:1',
+    npm_config_fetch_retries: '0',
+    ...settings,
+  };
+  let output = '';
+  const child = execFile(process.execPath, [script, ...args], { cwd: checkout, env });
+  const collect = (text: string): void => {
+    output += text;
+  };
+  child.stdout?.on('data', collect);
+  child.stderr?.on('data', collect);
+  const ended = new Promise((resolve) => child.on('close', (code) => resolve({ code, output })));
+  const stop = async (): Promise<void> => {
+    child.kill('SIGINT');
+    await ended;
+  };
+  onTestFinished(stop);
+  return { port, output: () => output, stop, ended };
+}
+
+async function expectEarlierSite({ port, output }: Awaited<ReturnType<typeof start>>, obstacle: string): Promise<void> {
+  await expect
+    .poll(output)
+    .toBe(`${obstacle} Until then the site is served as it was built.\nWhitewater runs at http://localhost:${port}/\n`);
+  expect(await (await fetch(`http://127.0.0.1:${port}/`)).text()).toBe('built earlier');
+}
+
+describe('the port of npm start', () => {
+  const inUse = (port: number): string =>
+    `Port ${port} is in use. Stop the program that uses it, or choose another port: npm start ${port + 1}\n`;
+
+  it('is served on both addresses until Ctrl-C, also with the many cookies of other apps', async () => {
+    await writeFiles({ 'dist/index.html': 'built earlier' });
+    await linkServerPackages();
+    const { port, output, stop, ended } = await start();
+    await expect.poll(output).toContain('Whitewater runs at');
+    for (const host of localHosts) {
+      const page = await fetch(`http://${host}:${port}/`, { headers: { cookie: 'a=b; '.repeat(10_000) } });
+      expect(await page.text(), host).toBe('built earlier');
+    }
+    await stop();
+    expect(await ended).toMatchObject({ code: isPosix ? 0 : null });
+  });
+
+  it.each(localAddresses)('is refused before the installation if it is in use on %s', async (address) => {
+    const port = await reservePorts(1);
+    await holdPort(port, address);
+    expect(await (await start([String(port)])).ended).toEqual({ code: 1, output: inUse(port) });
+  });
+
+  it.each(localAddresses)('is refused if another program takes it on %s during the build', async (address) => {
+    await installBundler('', "setInterval(() => require('fs').existsSync('done') && process.exit(0), 10);");
+    const { port, output, ended } = await start();
+    await expect.poll(output).toContain('Building');
+    await holdPort(port, address);
+    await writeFiles({ done: '' });
+    expect(await ended).toEqual({ code: 1, output: `Building the site (vite build)\n${inUse(port)}` });
+  });
+});
+
+describe('a start by another installer', () => {
+  const offline = 'Packages are missing, and npm cannot reach its registry. Connect to the network, and try again.\n';
+
+  it.each(['pnpm.cjs', 'yarn.js'])('runs npm, and not %s', async (name) => {
+    await writeFiles({ [name]: "console.log('Unknown options'); process.exit(1);" });
+    const { ended } = await start([], { npm_execpath: join(checkout, name) });
+    expect(await ended).toEqual({ code: 1, output: `Installing packages (npm ci)\n${offline}` });
+  });
+
+  it.each([
+    ['pnpm', '.modules.yaml'],
+    ['Yarn', '.yarn-integrity'],
+  ])('says that it replaces the packages of %s, before it does', async (name, file) => {
+    const npm = "if (process.argv[2] === 'ci') { console.log('npm ci ran'); process.exit(1); }";
+    await writeFiles({ [`node_modules/${file}`]: '', 'npm-cli.js': npm });
+    const { output, ended } = await start([], { npm_execpath: join(checkout, 'npm-cli.js') });
+    await ended;
+    expect(output()).toMatch(new RegExp(`^Replacing the packages of ${name} .*\nInstalling .*\nnpm ci ran\n`));
+  });
+
+  it.each([false, true])('says that npm is missing (has packages: %s)', async (hasPackages) => {
+    if (hasPackages) await writeFiles({ 'node_modules/.modules.yaml': '' });
+    const { ended } = await start([], { npm_execpath: join(checkout, 'pnpm.cjs'), PATH: folder });
+    const sentence = 'Packages are missing, and npm cannot be started: install npm, and try again.\n';
+    expect(await ended).toEqual({ code: 1, output: (hasPackages ? '' : 'Installing packages (npm ci)\n') + sentence });
+  });
+});
+
+describe('a due build that cannot work', () => {
+  const moveToBadPath = async (): Promise<string> => {
+    await rename(checkout, join(folder, 'Lab #3'));
+    checkout = join(folder, 'Lab #3');
+    return `Whitewater cannot be built in ${checkout}${sep}, because Vite fails on the "#" in that path: rename or move the folder.`;
+  };
+  const installForeignBundler = async (): Promise<string> => {
+    await installBundler("throw new Error('Cannot find native binding');");
+    return `Whitewater cannot be built, because the installed bundler does not load on this system: run npm ci in ${checkout}${sep}.`;
   };
 
+  it('names a # in the path before the installation', async () => {
+    const sentence = await moveToBadPath();
+    expect(await (await start()).ended).toEqual({ code: 1, output: `${sentence}\n` });
+    expect(existsSync(join(checkout, 'node_modules'))).toBe(false);
+  });
+
+  it.each([
+    ['scripts/start.mjs', 1],
+    ['scripts/install/prepare.mjs', 1],
+    ['bin/whitewater.mjs', 2],
+  ])('advises npm ci in %s if the bundler does not load', async (script, code) => {
+    const sentence = await installForeignBundler();
+    expect(await (await start([], {}, script)).ended).toEqual({ code, output: `${sentence}\n` });
+  });
+
+  it('leaves the earlier site served in a path with #', async () => {
+    await installBundler('');
+    await writeStaleSite();
+    const sentence = await moveToBadPath();
+    await expectEarlierSite(await start(), sentence);
+  });
+
+  it('leaves the earlier site served if the bundler does not load', async () => {
+    const sentence = await installForeignBundler();
+    await writeStaleSite();
+    await expectEarlierSite(await start(), sentence);
+  });
+});
+
+describe('npm start without packages and without a network', () => {
   it.each([false, true])('says in one sentence what is missing (site is built: %s)', async (isBuilt) => {
     if (isBuilt) {
       await mkdir(join(checkout, 'dist'));
@@ -77,10 +210,9 @@ describe('npm start without packages and without a network', () => {
     await mkdir(join(checkout, 'dist'));
     await writeFile(join(checkout, 'dist/index.html'), 'built earlier');
     await linkServerPackages();
-    const { port, output, stop } = await start();
+    const { port, output } = await start();
     await eventually('it serves the site', () => (output().includes('Whitewater runs at') ? true : undefined));
     expect(await (await fetch(`http://127.0.0.1:${port}/`)).text()).toBe('built earlier');
-    stop();
   });
 
   it('prefers --port to PORT, and gives fonts and pictures their content types', async () => {
@@ -88,8 +220,7 @@ describe('npm start without packages and without a network', () => {
     for (const name of ['index.html', 'font.woff2', 'preview.png']) await writeFile(join(checkout, 'dist', name), name);
     await linkServerPackages();
     const port = await reservePorts(1);
-    const { output, stop } = await start(['--port', String(port)]);
-    onTestFinished(stop);
+    const { output } = await start(['--port', String(port)]);
     await expect.poll(output).toContain(`Whitewater runs at http://localhost:${port}/\n`);
     const readType = async (name: string): Promise<string | null> =>
       (await fetch(`http://127.0.0.1:${port}/${name}`)).headers.get('content-type');
@@ -101,10 +232,9 @@ describe('npm start without packages and without a network', () => {
     for (const name of ['index.html', 'assets/a.js']) await writeFile(join(checkout, 'dist', name), name.repeat(500));
     await linkServerPackages();
     const port = String(await reservePorts(1));
-    const { output, stop } = await (form === '--port N'
+    const { output } = await (form === '--port N'
       ? start([port], { npm_config_port: 'true' })
       : start([], { npm_config_port: port }));
-    onTestFinished(stop);
     await expect.poll(output).toContain(`localhost:${port}/`);
     for (const [path, caching] of Object.entries({ '': 'no-cache', 'assets/a.js': 'immutable' })) {
       const { headers } = await fetch(`http://127.0.0.1:${port}/${path}`, { headers: { 'accept-encoding': 'gzip' } });
