@@ -7,6 +7,7 @@ import { keepByteOrderMarks } from './scripts/build/byte-order-mark.mjs';
 import { indexLast } from './scripts/build/index-last.ts';
 import { addWorkerLicenses, completeLicenses } from './scripts/build/licenses.mjs';
 import { linkPreview } from './scripts/build/link-preview.mjs';
+import { findPathObstacle } from './scripts/build/obstacles.mjs';
 import { manualPages } from './scripts/manual/plugin.ts';
 import { partsLists } from './scripts/build/parts-lists.ts';
 import { styleSheets } from './scripts/build/style-sheets.ts';
@@ -201,6 +202,13 @@ function licenseTexts(): Plugin {
       await writeFile(path, await completeLicenses(list));
     },
   };
+}
+
+// For `npm run build` and `npm pack`, which start Vite directly.
+const obstacle = findPathObstacle();
+if (obstacle !== undefined) {
+  console.error(obstacle);
+  process.exit(1);
 }
 
 export default defineConfig({

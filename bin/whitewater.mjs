@@ -11,24 +11,22 @@ function giveUp(sentence) {
   process.exit(2);
 }
 
-/**
- * Returns whether a due build can work. If not, an earlier build is used.
- *
- * @param {'site' | 'command'} part
- * @param {string} proof the file that a whole build leaves
- */
-async function canBuild(part, proof) {
+/** Builds the command of a checkout if it is older than its sources, and the playground if this command serves it. */
+async function refreshBuilds() {
+  const { buildBundle, isBundleFresh } = await import('../scripts/build/node-bundle.mjs');
+  const site = ['play', 'host', 'join'].includes(process.argv[2] ?? '')
+    ? await (await import('../scripts/build/check-site.mjs')).checkSite()
+    : 'fresh';
+  const hasFreshBundle = await isBundleFresh();
+  if (hasFreshBundle && site === 'fresh') return;
   const obstacle = (await import('../scripts/build/obstacles.mjs')).findObstacle();
-  if (obstacle === undefined) return true;
-  if (!existsSync(root + proof)) giveUp(obstacle);
-  console.error(`${obstacle} Until then the ${part} is used as it was built.`);
-  return false;
-}
-
-/** Builds the playground of a checkout if it is older than its sources. */
-async function refreshSite() {
-  const { checkSite } = await import('../scripts/build/check-site.mjs');
-  if ((await checkSite()) === 'fresh' || !(await canBuild('site', 'dist/index.html'))) return;
+  if (obstacle !== undefined) {
+    if (site === 'missing' || !existsSync(`${root}dist-node/whitewater.mjs`)) giveUp(obstacle);
+    console.error(`${obstacle} Until then the earlier build is used.`);
+    return;
+  }
+  if (!hasFreshBundle) await buildBundle();
+  if (site === 'fresh') return;
   console.error('Building the site (vite build)');
   const { build } = await import('vite');
   await build({ root, logLevel: 'error' });
@@ -42,9 +40,7 @@ if (major < 20 || (major === 20 && minor < 19)) {
 if (existsSync(`${root}scripts/build/node-bundle.mjs`)) {
   const { isWritable } = await import('../scripts/install/writable.mjs');
   if (existsSync(`${root}node_modules/vite`) && isWritable()) {
-    const { buildBundle, isBundleFresh } = await import('../scripts/build/node-bundle.mjs');
-    if (!(await isBundleFresh()) && (await canBuild('command', 'dist-node/whitewater.mjs'))) await buildBundle();
-    if (['play', 'host', 'join'].includes(process.argv[2] ?? '')) await refreshSite();
+    await refreshBuilds();
   } else if (!existsSync(`${root}dist-node/whitewater.mjs`)) {
     giveUp(`The command is not built yet: run npm install in ${root} first, as the owner of that folder.`);
   }

@@ -14,7 +14,8 @@ export function findPathObstacle() {
 }
 
 /**
- * Call only before a due build, because this starts a process.
+ * Call only before a due build, because this starts a process. After a failure it is too late: Vite empties `dist` before it loads
+ * Lightning CSS.
  *
  * @returns {string | undefined} the cause and the cure
  */

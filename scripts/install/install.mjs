@@ -2,7 +2,6 @@ import { existsSync } from 'node:fs';
 import { copyFile, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { readProductManifest } from './product-packages.mjs';
 import { root } from '../root.mjs';
-import { checkSite } from '../build/check-site.mjs';
 import { findPathObstacle } from '../build/obstacles.mjs';
 import { runNpm } from '../programs/run-npm.mjs';
 import { isWritable } from './writable.mjs';
@@ -71,9 +70,11 @@ export async function installMissing(packages) {
   if (!isWritable()) {
     return `Packages are missing, and this user cannot write to ${root}. Run npm ci there as its owner.`;
   }
-  const obstacle = findPathObstacle();
-  if (obstacle !== undefined && (await checkSite()) !== 'fresh') return obstacle;
   const isFirst = !existsSync(`${root}node_modules`);
+  const isProductOnly = isFirst && packages === 'product';
+  // Any other installation builds, or is followed by a build.
+  const obstacle = isProductOnly && existsSync(`${root}dist/index.html`) ? undefined : findPathObstacle();
+  if (obstacle !== undefined) return obstacle;
   // `npm ci` deletes the present packages first, so without a network it would only do harm.
   if (!isFirst && !(await canReachRegistry())) return (await canRunNpm()) ? offline : noNpm;
   const other = otherInstallers.find(({ file }) => existsSync(`${root}node_modules/${file}`));
@@ -83,7 +84,7 @@ export async function installMissing(packages) {
     );
   }
   console.log('Installing packages (npm ci)');
-  const { ok, output } = await (isFirst && packages === 'product' ? installProduct() : installPackages(root, true));
+  const { ok, output } = await (isProductOnly ? installProduct() : installPackages(root, true));
   if (ok) return undefined;
   if (!(await canRunNpm())) return noNpm;
   if (/\b(?:ENOTFOUND|EAI_AGAIN|ECONNREFUSED|ENETUNREACH|ETIMEDOUT)\b/.test(output)) return offline;

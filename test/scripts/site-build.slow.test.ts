@@ -1,6 +1,5 @@
-import { spawn, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
-import { existsSync, watch } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { cp, mkdir, mkdtemp, readdir, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -30,13 +29,18 @@ it('a build of the site that is killed after its first scripts leaves no index.h
   const outDir = await mkdtemp(join(tmpdir(), 'whitewater-site-'));
   onTestFinished(() => rm(outDir, { recursive: true }));
   await writeFile(join(outDir, 'index.html'), 'built earlier');
-  const args = ['node_modules/vite/bin/vite.js', 'build', '--outDir', outDir];
+  const killAtManual = `
+    import fs from 'node:fs/promises';
+    import { syncBuiltinESMExports } from 'node:module';
+    const { mkdir } = fs;
+    fs.mkdir = (path, options) => (/manual$/.test(path) ? process.kill(process.pid, 'SIGKILL') : mkdir(path, options));
+    syncBuiltinESMExports();`;
+  const preload = `--import=data:text/javascript,${encodeURIComponent(killAtManual)}`;
   const env = { ...process.env, NODE_ENV: 'production' };
-  const build = spawn(process.execPath, args, { cwd: root, env, stdio: 'ignore' });
-  const ended = once(build, 'close');
-  const watcher = watch(outDir, () => existsSync(join(outDir, 'parts.json')) && build.kill('SIGKILL'));
-  await ended;
-  watcher.close();
+  spawnSync(process.execPath, [preload, 'node_modules/vite/bin/vite.js', 'build', '--outDir', outDir], {
+    cwd: root,
+    env,
+  });
   expect(await readdir(outDir)).toContain('parts.json');
   expect(existsSync(join(outDir, 'manual/index.html')), 'the build was interrupted').toBe(false);
   expect(await readdir(outDir)).not.toContain('index.html');
