@@ -42,7 +42,11 @@ if (existsSync(`${root}scripts/build/node-bundle.mjs`)) {
   if (existsSync(`${root}node_modules/vite`) && isWritable()) {
     await refreshBuilds();
   } else if (!existsSync(`${root}dist-node/whitewater.mjs`)) {
-    giveUp(`The command is not built yet: run npm install in ${root} first, as the owner of that folder.`);
+    const { findPathObstacle } = await import('../scripts/build/obstacles.mjs');
+    giveUp(
+      findPathObstacle() ??
+        `The command is not built yet: run npm install in ${root} first, as the owner of that folder.`,
+    );
   }
 }
 

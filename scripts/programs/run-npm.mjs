@@ -10,10 +10,12 @@ import { runProgram } from './run-program.mjs';
  * @param {{ capture?: boolean, cwd?: string }} [options]
  */
 export function runNpm(args, { capture = true, cwd = root } = {}) {
+  // After a signal that it can catch, npm goes on writing for many seconds. That would break the next installation.
+  const options = /** @type {const} */ ({ cwd, capture, stopSignal: 'SIGKILL' });
   const starter = process.env['npm_execpath'] ?? '';
-  if (basename(starter) === 'npm-cli.js') return runProgram(process.execPath, [starter, ...args], { cwd, capture });
+  if (basename(starter) === 'npm-cli.js') return runProgram(process.execPath, [starter, ...args], options);
   // On Windows npm is a batch file, which needs a shell. Node.js 24 warns if a shell gets separate arguments.
   return process.platform === 'win32'
-    ? runProgram(['npm', ...args].join(' '), [], { cwd, capture, shell: true })
-    : runProgram('npm', args, { cwd, capture });
+    ? runProgram(['npm', ...args].join(' '), [], { ...options, shell: true })
+    : runProgram('npm', args, options);
 }

@@ -3,14 +3,14 @@ import { once } from 'node:events';
 import { root } from '../root.mjs';
 import { onStop } from './stop.mjs';
 
-/** @type {Set<import('node:child_process').ChildProcess>} */
-const running = new Set();
+/** @type {Map<import('node:child_process').ChildProcess, NodeJS.Signals>} each with the signal that stops it */
+const running = new Map();
 
 onStop(() =>
   Promise.all(
-    [...running].map((child) => {
+    [...running].map(([child, signal]) => {
       const ended = once(child, 'close');
-      child.kill();
+      child.kill(signal);
       return ended;
     }),
   ),
@@ -24,10 +24,12 @@ const plainEnv = { NO_COLOR: '1', FORCE_COLOR: undefined };
  *
  * @param {string} command
  * @param {readonly string[]} args
- * @param {{ capture?: boolean, cwd?: string, env?: NodeJS.ProcessEnv, shell?: boolean }} [options] `capture` collects the output
+ * @param {{ capture?: boolean, cwd?: string, env?: NodeJS.ProcessEnv, shell?: boolean, stopSignal?: NodeJS.Signals }} [options]
+ *   `capture` collects the output
  * @returns {Promise<{ ok: boolean, output: string }>} `ok` is also false if the program could not be started
  */
-export function runProgram(command, args, { capture = false, cwd = root, env = process.env, shell = false } = {}) {
+export function runProgram(command, args, options = {}) {
+  const { capture = false, cwd = root, env = process.env, shell = false, stopSignal = 'SIGTERM' } = options;
   return new Promise((resolve) => {
     const child = spawn(command, args, {
       cwd,
@@ -35,7 +37,7 @@ export function runProgram(command, args, { capture = false, cwd = root, env = p
       shell,
       stdio: ['ignore', capture ? 'pipe' : 'inherit', capture ? 'pipe' : 'inherit'],
     });
-    running.add(child);
+    running.set(child, stopSignal);
     let output = '';
     const collect = (/** @type {string} */ text) => {
       output += text;

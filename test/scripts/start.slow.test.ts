@@ -206,6 +206,20 @@ describe('npm start without packages and without a network', () => {
     );
   });
 
+  it.runIf(isPosix)('leaves no npm running after Ctrl-C, which would disturb the next installation', async () => {
+    const npm = `import { createServer } from 'node:net';
+      import { writeFileSync } from 'node:fs';
+      process.on('SIGTERM', () => undefined);
+      createServer().listen(process.env.HELD_PORT, '127.0.0.1', () => writeFileSync('../started', ''));
+      setTimeout(() => process.exit(), 30_000);`;
+    await writeFiles({ 'npm-cli.js': npm });
+    const heldPort = await reservePorts(1);
+    const { stop } = await start([], { npm_execpath: join(checkout, 'npm-cli.js'), HELD_PORT: String(heldPort) });
+    await expect.poll(() => existsSync(join(checkout, 'started'))).toBe(true);
+    await stop();
+    await expect(holdPort(heldPort, '127.0.0.1')).resolves.toBeUndefined();
+  });
+
   it('serves the site if it is built already', async () => {
     await mkdir(join(checkout, 'dist'));
     await writeFile(join(checkout, 'dist/index.html'), 'built earlier');
