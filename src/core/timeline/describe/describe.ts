@@ -8,6 +8,8 @@ import { isNoise } from '../view/step.ts';
 import type { LeaderChange, View } from '../view/view.ts';
 import { countOf, pluralize } from '../../base/text.ts';
 import { markDoubts } from './words.ts';
+import { findOpenLinks } from '../events/open-links.ts';
+import { explainOpenLinks } from './describe-open-links.ts';
 
 /** The subject of an event, for filters. Every event has one kind. */
 export type EventKind = keyof typeof textsByKind;
@@ -52,6 +54,8 @@ export function describe(timed: TimelineEvent, context?: View, reader?: Reader):
     const { section, text: why } = ruleCatalog[event.rule];
     return { text, why, rule: event.rule, section, kind, noise };
   }
+  const open = findOpenLinks(event);
+  if (open !== undefined) return { text, why: explainOpenLinks(open), kind, noise };
   if (event.type === 'action') {
     const isContact = event.isContact ?? regainsContact(event.action, context?.world);
     const why = isContact ? CONTACT_MEANING : explainAction(event.action, context);

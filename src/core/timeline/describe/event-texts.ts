@@ -18,6 +18,8 @@ import { nameOf, possessiveOf, type Reader, subjectDoes } from './point-of-view.
 import { entryRange } from './words.ts';
 import { byteCount, capitalize, countOf, milliseconds, oneLine, pluralize, shown, listed } from '../../base/text.ts';
 import { parseOpenSession } from '../../kv/parse-command.ts';
+import { findOpenLinks } from '../events/open-links.ts';
+import { describeOpenLinks } from './describe-open-links.ts';
 
 type EventByType = { readonly [Event in EventBody as Event['type']]: Event };
 
@@ -185,7 +187,10 @@ const store = {
 } satisfies Partial<EventTexts>;
 
 const fault = {
-  action: ({ action, isContact, isInitial }, _actor, _atUs, before, reader) => {
+  action: (event, _actor, _atUs, before, reader) => {
+    const open = findOpenLinks(event);
+    if (open !== undefined) return describeOpenLinks(open);
+    const { action, isContact, isInitial } = event;
     if (action.type === 'request') {
       return `${subjectDoes(action.client, 'request', reader)}: ${describeOperation(action.operation)}`;
     }

@@ -288,6 +288,7 @@ const client = {
 const action: v.GenericSchema<unknown, ActionEvent> = of('action', {
   action: actionSchema,
   isContact: v.exactOptional(v.literal(true)),
+  openReason: v.exactOptional(v.picklist(['restart', 'unknown'])),
   isInitial: v.exactOptional(v.literal(true)),
   command: v.exactOptional(commandTagSchema),
 });

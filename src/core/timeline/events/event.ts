@@ -126,12 +126,17 @@ export type HostEvent =
       readonly isUnsure?: boolean;
     };
 
+/** `restart`: the page saw the sender of the links end, and a node starts without cuts. */
+export type OpenReason = 'restart' | 'unknown';
+
 /** An action from outside. Its actor is `cluster`. */
 export interface ActionEvent {
   readonly type: 'action';
   readonly action: Action;
   /** Of a `revive`: a page only hears a real node again, which may have run all the time. */
   readonly isContact?: true;
+  /** Of a `heal`: a page has found these links of one real node open, and has heard of no heal. That is not an action of a person. */
+  readonly openReason?: OpenReason;
   /** The action only describes the state in which a page has found a real cluster. */
   readonly isInitial?: true;
   readonly command?: CommandTag;

@@ -285,7 +285,13 @@ export class Outline {
     }
   }
 
-  #act({ action, isInitial, command }: ActionEvent, atUs: number, index: number, happenedUs?: number): void {
+  #act(
+    { action, isInitial, openReason, command }: ActionEvent,
+    atUs: number,
+    index: number,
+    happenedUs?: number,
+  ): void {
+    if (openReason !== undefined) return this.#changeWorld(changeWorld(this.#world, action, atUs), atUs);
     const isFault = findFault(action, this.#world) !== undefined;
     const isContact = regainsContact(action, this.#world);
     this.#actions.push({

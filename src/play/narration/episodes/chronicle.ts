@@ -188,8 +188,9 @@ export class ChronicleWriter {
     switch (event.type) {
       case 'action': {
         if (event.action.type === 'request') return;
-        const { action, command } = event;
-        this.#noteAction(row, { ...noted, action, before: row.before, ...(command && { command }) });
+        const { action, command, openReason } = event;
+        if (openReason === undefined)
+          this.#noteAction(row, { ...noted, action, before: row.before, ...(command && { command }) });
         this.#followWorld(row.after, noted);
         return;
       }

@@ -12,6 +12,7 @@ import { type ContactChange, findContactChange, isInitialState } from './contact
 import { type ConnectionChange, LostConnections } from './lost-connections.ts';
 import type { OutageChange } from './outage-writer.ts';
 import { RealSteps } from './real-steps.ts';
+import { findOpenLinks } from '../../../core/timeline/events/open-links.ts';
 
 /** The start of an episode. Every event belongs to the last episode that has started. */
 export interface Cut {
@@ -110,7 +111,8 @@ export class EpisodeCutter {
     }
     const step = this.#steps?.place(row);
     const changes = this.#connections?.see(row) ?? [];
-    const continues = isInitialState(body) || (contact !== undefined && this.#continuesGap(contact, event.atUs));
+    const isFound = isInitialState(body) || findOpenLinks(body) !== undefined;
+    const continues = isFound || (contact !== undefined && this.#continuesGap(contact, event.atUs));
     const begun =
       step ??
       (this.#isNewFault(changes, event.atUs, seen) || this.#isNewSilence(row, seen) ? 'connections' : undefined);

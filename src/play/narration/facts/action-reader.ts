@@ -11,6 +11,7 @@ import { tally } from '../../../core/timeline/view/quorum.ts';
 import { termAt, type View } from '../../../core/timeline/view/view.ts';
 import type { FactOf, Harm, NoteFact } from './fact.ts';
 import { CommandParts } from './command-parts.ts';
+import { findOpenLinks } from '../../../core/timeline/events/open-links.ts';
 
 /** Finds the actions, and what they did to the nodes. */
 export class ActionReader {
@@ -33,6 +34,8 @@ export class ActionReader {
     const { actor: node, event } = row.event;
     switch (event.type) {
       case 'action': {
+        const open = findOpenLinks(event);
+        if (open !== undefined) return this.#note({ type: 'open-links', ...open });
         // The kill and the revive of a restart each have a meaning, unlike one node's share of a partition.
         const whole = 'node' in event.action ? undefined : this.#parts.see(row);
         if (typeof whole === 'object') this.#seeAction(row, whole.action, whole.before);

@@ -7,6 +7,7 @@ import type { Configuration, Entry, LogPlace, NodeId } from '../../../core/raft/
 import type { AnyMessage } from '../../../core/timeline/events/event.ts';
 import type { Action } from '../../../core/timeline/run/action.ts';
 import type { MessageView } from '../../../core/timeline/view/view.ts';
+import type { OpenLinks } from '../../../core/timeline/events/open-links.ts';
 
 /** The place of an event in the timeline. */
 export interface Noted {
@@ -40,6 +41,7 @@ export type ActionFact =
       readonly message: AnyMessage | undefined;
       readonly harm: Harm | undefined;
     }
+  | ({ readonly type: 'open-links' } & OpenLinks)
   /** All running nodes have started at this moment, so none of them knows what is committed. */
   | { readonly type: 'restart-of-all'; readonly isReload: boolean }
   /** A node did not do what an action asked for. */

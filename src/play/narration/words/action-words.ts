@@ -13,9 +13,9 @@ import { ignoresDiskOf } from '../../account/unknown-disk.ts';
 import { isRecent } from '../../account/unseen.ts';
 import { CONTACT_MEANING, explainAction } from '../../../core/timeline/describe/describe-action.ts';
 import { describe } from '../../../core/timeline/describe/describe.ts';
-import { shownDelay } from '../../../core/timeline/describe/words.ts';
+import { listedLinks, shownDelay } from '../../../core/timeline/describe/words.ts';
 import { type Action, isShutdown } from '../../../core/timeline/run/action.ts';
-import { linksAmong } from '../../../core/timeline/run/links.ts';
+import { isLinkCut, linksAmong } from '../../../core/timeline/run/links.ts';
 import { hasStoppedTimers } from '../../../core/timeline/run/world.ts';
 import { addedBy, membershipIn, presentConfiguration } from '../../../core/timeline/view/membership.ts';
 import { isQuorum, tally } from '../../../core/timeline/view/quorum.ts';
@@ -27,6 +27,7 @@ import { listNodes, nameNode, nameQuorum } from '../names/report-names.ts';
 import { NO_CAMPAIGN, tellFixedEffect } from './action-effects.ts';
 import { cite, markIfBroken } from './rules.ts';
 import type { Line, Now, Source, Wordings } from './wording.ts';
+import { describeOpenLinks, explainOpenLinks } from '../../../core/timeline/describe/describe-open-links.ts';
 
 /** A longer reason for a crash, such as a panic, would cover the nodes on a phone. */
 const MAX_REASON_LENGTH = 60;
@@ -58,6 +59,16 @@ export const actionWords: Wordings<ActionFact['type']> = {
       }
       return `${listNodes(source, [...new Set(silent)], 5)} did not answer.`;
     },
+  },
+  'open-links': {
+    part: 'turn',
+    rank: 9,
+    short: (fact, now) =>
+      fact.peers.some((peer) => isLinkCut(now.view.world, fact.node, peer))
+        ? undefined
+        : { text: `${describeOpenLinks(fact, now.name)}.`, why: [explainOpenLinks(fact)] },
+    long: (fact, source) => tellOpenLinks([fact], source),
+    together: (facts, _last, source) => tellOpenLinks(facts, source),
   },
   'restart-of-all': {
     part: 'turn',
@@ -96,6 +107,14 @@ export const actionWords: Wordings<ActionFact['type']> = {
       )} halted.`,
   },
 };
+
+function tellOpenLinks(facts: readonly FactOf<'open-links'>[], source: Source): string {
+  if (facts.every(({ reason }) => reason === 'restart')) {
+    const nodes = [...new Set(facts.map(({ node }) => node))];
+    return `${listNodes(source, nodes, 5)} started without ${nodes.length === 1 ? 'its' : 'their'} cuts.`;
+  }
+  return `The page found ${listedLinks(facts.flatMap(({ node, peers }) => peers.map((to) => ({ from: node, to }))))} open.`;
+}
 
 function tellRefusal({ atUs, node, event }: FactOf<'refusal'>): string {
   return `${describe({ atUs, actor: node, event }).text}.`;

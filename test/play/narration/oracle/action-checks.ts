@@ -23,6 +23,8 @@ export const actionChecks: Checks<ActionFact['type']> = {
         ({ action, before }) => action !== undefined && action.type !== 'request' && !isSmallMove(action, { before }),
       ),
   },
+  // Only the page of a real cluster records these: see open-links.test.ts.
+  'open-links': { evidence: ['action'], judge: () => ({ isReal: false }), listDue: () => [] },
   'restart-of-all': {
     evidence: ['action'],
     judge({ isReload }, { recording: { steps }, step, earlier, fromIndex }) {

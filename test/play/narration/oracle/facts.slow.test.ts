@@ -33,8 +33,8 @@ it.each(inBatches(seeds))('no fact is false or missing in the runs from seed %i'
 it('those runs have each kind of fact, and each cause', async ({ annotate }) => {
   await annotate(`Judged: ${JSON.stringify(judged)}`);
   const kinds = [
-    // moves.slow.test.ts has these two.
-    ...factTypes.filter((type) => type !== 'arrival' && type !== 'message-loss'),
+    // moves.slow.test.ts has the first two, and only a real cluster has the third.
+    ...factTypes.filter((type) => type !== 'arrival' && type !== 'message-loss' && type !== 'open-links'),
     ...Object.entries(causes).flatMap(([type, all]) => all.map((cause) => `${type}: ${cause}`)),
   ];
   expect(kinds.filter((kind) => judged[kind] === undefined)).toEqual([]);
