@@ -49,6 +49,7 @@ export class HostedAttachment {
     const { link } = options;
     this.#options = options;
     this.#cluster = link.introduction.cluster;
+    link.onRejoin = () => options.nodes.noteRejoin();
     link.onState = (state) => this.#follow(state);
     for (const state of link.states) this.#follow(state);
   }

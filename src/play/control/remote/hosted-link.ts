@@ -54,11 +54,15 @@ const NO_HOST = 'The host is unreachable, and only the host can do that.';
 export class HostedLink {
   /** Called after each change of the roster, and with the processes of each machine. */
   onState: (state: MachineState) => void = () => undefined;
+  /** Called before `onState` when the page reaches the other machines again, after it has lost all but the one that serves it. */
+  onRejoin: () => void = () => undefined;
   readonly #access: HostedAccess;
   readonly #mesh: MachineMesh;
   #known: { readonly cluster: string; readonly roster: Roster } | undefined;
   #status: HostedStatus | undefined;
   #hasEnded = false;
+  /** The page has lost a machine, and has reached none since but the one that serves it. */
+  #isAlone = false;
   /** Where the machine that has served the page was then. */
   #origin: Place | undefined;
 
@@ -73,6 +77,7 @@ export class HostedLink {
       onState: (state) => this.#takeState(state),
       onLost: (loss, address) => {
         this.#hasEnded ||= loss === 'secret' && address === this.#hostAddress;
+        this.#isAlone ||= this.#known !== undefined && !this.#reachesOtherMachine;
         this.#status = undefined;
       },
     });
@@ -177,6 +182,10 @@ export class HostedLink {
     return this.#known?.roster.places.find(({ id }) => id === HOST_ID)?.address ?? this.#access.address;
   }
 
+  get #reachesOtherMachine(): boolean {
+    return listMachines(this.roster).some(({ id }) => id !== this.#origin?.id && this.#find(id) !== undefined);
+  }
+
   async #askHost(request: MachineRequest): Promise<unknown> {
     return ask(await this.#reach(HOST_ID), request, NO_HOST);
   }
@@ -219,6 +228,10 @@ export class HostedLink {
     // The host can start over also when a guest has removed its nodes.
     const addresses = [this.#hostAddress, ...listMachines(roster).map(({ address }) => address)];
     this.#mesh.setAddresses(addresses.filter((one) => this.#mayDial(one)).map((one) => this.#toDialled(one)));
+    if (this.#isAlone && (this.#reachesOtherMachine || listMachines(roster).every(({ id }) => this.#find(id)))) {
+      this.#isAlone = false;
+      this.onRejoin();
+    }
     this.onState(this.states.find(({ machine }) => machine === state.machine) ?? { ...state, processes: [] });
   }
 

@@ -187,7 +187,7 @@ export class RemoteMember {
     this.#revival = isDown
       ? { type: 'action', action: { type: 'revive', node }, ...(command && { command }) }
       : undefined;
-    const links = nodes.planOwnCuts(node);
+    const links = nodes.handleOwnStart(node);
     const cuts = links.length === 0 ? [] : [{ type: 'cut', links } as const];
     const settings = { config: introduction.config, isSlowMotion: this.#isSlowMotion, cuts };
     try {
@@ -206,7 +206,7 @@ export class RemoteMember {
   /** The node counts as down while it starts, so the commands of that time have not reached it. */
   #confirmCuts(worker: TabMember, given: readonly DirectedLink[]): void {
     const { nodes } = this.#options;
-    const links = nodes.planOwnCuts(worker.name.node);
+    const links = nodes.handleOwnStart(worker.name.node);
     const healed = given.filter(({ to }) => !links.some((link) => link.to === to));
     if (healed.length > 0) void worker.ask({ type: 'action', action: { type: 'heal', links: healed } });
     if (links.length === 0) return;

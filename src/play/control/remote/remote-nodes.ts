@@ -172,10 +172,15 @@ export class RemoteNodes {
     this.#liveness.updateProcesses(processes);
   }
 
-  /** The cuts with which the worker of this page starts its node. */
-  planOwnCuts(node: NodeId): readonly DirectedLink[] {
+  /** Call when the page reaches another machine after a time with only its own, before it reaches a node there. */
+  noteRejoin(): void {
+    this.#cuts.outdateSilentCuts();
+  }
+
+  /** Call when the worker of this page starts its node. Returns the cuts that the node gets. */
+  handleOwnStart(node: NodeId): readonly DirectedLink[] {
     // A new node holds no cut, and so needs no heal.
-    const { cuts, heals } = this.#cuts.planReturn(node, Infinity);
+    const { cuts, heals } = this.#cuts.handleReturn(node, Infinity);
     this.#cuts.dropWishes({ type: 'heal', links: heals });
     return cuts;
   }

@@ -80,7 +80,7 @@ export class CutSender {
   /** Call when a paused process resumes, or just before. */
   resume(node: NodeId): void {
     if (!this.#connections.isConnected(node)) return;
-    const links = this.#cuts.planResume(node);
+    const links = this.#cuts.handleResume(node);
     // If the connection ends first, the next one restores them.
     if (links.length > 0) this.#commands.execute(node, { type: 'cut', links }).catch(() => undefined);
   }
@@ -96,7 +96,7 @@ export class CutSender {
   }
 
   #restore(node: NodeId, through: NodeId, reportUs: number | undefined): Promise<unknown> | undefined {
-    const { cuts, heals, hasDroppedHeal } = this.#cuts.planReturn(node, reportUs);
+    const { cuts, heals, hasDroppedHeal } = this.#cuts.handleReturn(node, reportUs);
     if (hasDroppedHeal) {
       this.#onProblem(
         `The heal was not sent to ${node}, because this page lost all nodes or slept meanwhile, and cannot know of a newer cut. If its links are still cut, heal them again.`,

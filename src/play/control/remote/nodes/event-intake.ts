@@ -142,10 +142,15 @@ export class EventIntake {
     this.#known.hearing.endStream(node);
   }
 
-  /** Returns false if the action changes nothing. */
+  /** Returns false if the timeline does not need the event. */
   #applyReportedAction(event: EventBody): boolean {
     if (event.type !== 'action') return false;
     const { action } = event;
+    // A tab lists its open links in a heal without a command, when a page asks for its state.
+    if (action.type === 'heal' && event.command === undefined && this.#otherTabs.includes(performerOf(action) ?? '')) {
+      this.#cuts.noteReported(action);
+      return false;
+    }
     const before = this.#known.world;
     if (!this.#known.applyReported(action)) return false;
     this.#otherTabs.noteAction(action);

@@ -1,7 +1,7 @@
 import { isLinkAction } from '../../../../core/driver/fault-layer.ts';
 import type { NodeId } from '../../../../core/raft/types.ts';
-import { type Action, isProcessAction } from '../../../../core/timeline/run/action.ts';
-import type { ActionEvent, TimelineEvent } from '../../../../core/timeline/events/event.ts';
+import { type Action, type DirectedLink, isProcessAction } from '../../../../core/timeline/run/action.ts';
+import type { ActionEvent, OpenReason, TimelineEvent } from '../../../../core/timeline/events/event.ts';
 import type { RunConfig } from '../../../../core/timeline/run/run.ts';
 import { validateAction } from '../../../../core/timeline/input/validate-action.ts';
 import {
@@ -75,6 +75,14 @@ export class KnownWorld {
     const isUnheard = action.type === 'revive' && this.nowUs() - atUs >= this.firstElectionUs;
     if (isUnheard) this.hearing.noteUnheardStart(action.node, atUs);
     if (isStop(action)) this.onStop();
+  }
+
+  /** Opens links that are shown as cut, although the page has heard of no heal. */
+  recordOpenLinks(links: readonly DirectedLink[], openReason: OpenReason): void {
+    if (this.#world === undefined) return;
+    const [action, atUs] = [{ type: 'heal', links } as const, this.nowUs()];
+    this.#world = changeWorld(this.#world, action, atUs);
+    this.#options.onEvents('cluster', [{ atUs, actor: 'cluster', event: { type: 'action', action, openReason } }]);
   }
 
   /** A machine announces the new address of its node, and then restarts the node there. A paused node restarts when it is resumed. */

@@ -3,6 +3,7 @@ import type { Action, DirectedLink } from '../../../../core/timeline/run/action.
 import { linkKey, linksAmong, linksOfKeys } from '../../../../core/timeline/run/links.ts';
 import { changeWorld, type World } from '../../../../core/timeline/run/world.ts';
 import { type CommandTag, RecentCommands } from '../../../../core/timeline/events/command-tag.ts';
+import type { OpenReason } from '../../../../core/timeline/events/event.ts';
 import type { KnownWorld } from './known-world.ts';
 import type { PageContact } from './page-contact.ts';
 import { type KnownLink, planReturn } from './plan-return.ts';
@@ -27,6 +28,8 @@ export class LinkCuts {
   readonly #links = new Map<string, KnownLink>();
   /** The nodes that have reported their cuts to this page. */
   readonly #heard = new Set<NodeId>();
+  /** The keys of the links that are shown as cut, and whose sender has ended since it last reported that cut. */
+  readonly #forgotten = new Set<string>();
   /** The actions of each command that are noted already, as JSON. Each node reports its part, and a late part must not undo a newer command. */
   readonly #noted = new RecentCommands<readonly string[] | 'own'>();
   readonly #known: KnownWorld;
@@ -75,15 +78,17 @@ export class LinkCuts {
 
   /** Call when a node has made that change, has refused it, or does not need it. */
   dropWishes({ type, links = [] }: CutOrHeal, command?: CommandTag): void {
-    for (const link of links) if (this.#get(link).wish?.type === type) this.#set(link, { wish: undefined });
-    this.settle(command);
+    const dropped = links.filter((link) => this.#get(link).wish?.type === type);
+    for (const link of dropped) this.#set(link, { wish: undefined });
+    this.settle(command, type === 'heal' ? dropped : []);
   }
 
-  /** Takes a cut or a heal that a node has reported, after the timeline has it. */
+  /** Takes a cut or a heal that a node has reported. If the timeline lacks that heal, this records the links that were shown as cut. */
   noteReported(action: CutOrHeal, command?: CommandTag): void {
     for (const link of action.links ?? []) {
       this.#heard.add(link.from);
-      this.#set(link, { heldUs: action.type === 'cut' ? this.#nowUs() : undefined });
+      this.#set(link, { heldUs: action.type === 'cut' ? this.#nowUs() : undefined, isOutdated: false });
+      if (action.type === 'cut') this.#forgotten.delete(linkKey(link.from, link.to));
     }
     if (command !== undefined) this.#follow(command);
     this.dropWishes(action, command);
@@ -96,6 +101,11 @@ export class LinkCuts {
     }
   }
 
+  /** Call when the page may have missed a heal, although it has heard a node. */
+  outdateSilentCuts(): void {
+    for (const link of this.#list()) if (this.#isSilent(link.from)) this.#set(link, { isOutdated: true });
+  }
+
   /** Call when a node has left the cluster. A new one can get its name. */
   forget(node: NodeId): void {
     this.#heard.delete(node);
@@ -103,13 +113,15 @@ export class LinkCuts {
   }
 
   /**
-   * Returns what a node gets that has returned. `reportUs` is the start of the report in which it has named all its cuts. It is undefined
-   * if that report is still to come. `hasDroppedHeal`: the node may hold a cut whose heal this page no longer sends.
+   * Call when a node has returned. Returns what it gets, and takes its report for all other links. `reportUs` is the start of the report
+   * in which it has named all its cuts. It is undefined if that report is still to come.
+   * `hasDroppedHeal`: the node may hold a cut whose heal this page no longer sends.
    */
-  planReturn(node: NodeId, reportUs: number | undefined): LinkChanges & { readonly hasDroppedHeal: boolean } {
+  handleReturn(node: NodeId, reportUs: number | undefined): LinkChanges & { readonly hasDroppedHeal: boolean } {
     const watchStartUs = this.#contact.findWatchStartUs();
     const [cuts, heals]: [DirectedLink[], DirectedLink[]] = [[], []];
     let hasDroppedHeal = false;
+    const healed = this.#list(node).filter((link) => this.#get(link).wish?.type === 'heal');
     for (const link of this.#list(node)) {
       const known = this.#get(link);
       const isHeld = reportUs !== undefined && (known.heldUs ?? -Infinity) >= reportUs;
@@ -126,12 +138,12 @@ export class LinkCuts {
       this.#set(link, { heldUs, wish });
     }
     if (reportUs !== undefined) this.#heard.add(node);
-    this.settle();
+    this.settle(undefined, healed);
     return { cuts, heals, hasDroppedHeal };
   }
 
-  /** Returns the cuts that a node gets when it resumes. A heal that has waited in its socket can still end a cut that it holds. */
-  planResume(node: NodeId): readonly DirectedLink[] {
+  /** Call when a node resumes. Returns the cuts that it gets. A heal that has waited in its socket can still end a cut that it holds. */
+  handleResume(node: NodeId): readonly DirectedLink[] {
     const wished = this.#list(node).filter((link) => this.#get(link).wish?.type === 'cut');
     const cuts = wished.filter((link) => planReturn(this.#get(link), false, this.#contact.findWatchStartUs()));
     for (const link of wished) if (!cuts.includes(link)) this.#set(link, { wish: undefined });
@@ -157,7 +169,7 @@ export class LinkCuts {
     for (const link of asked.cuts) {
       const isNew = !isShown(link) || this.#get(link).wish?.type === 'heal';
       if (isNew) cuts.push(link);
-      if (isNew || this.#isSilent(link.from)) this.#set(link, { wish: { type: 'cut', askedUs } });
+      if (isNew || this.#isSilent(link.from)) this.#set(link, { wish: { type: 'cut', askedUs }, isOutdated: false });
     }
     for (const link of asked.heals) {
       const { wish } = this.#get(link);
@@ -172,20 +184,50 @@ export class LinkCuts {
     return { cuts, heals };
   }
 
-  /** Records the part of the silent nodes in the timeline. `command` is the one that asked for it. */
-  settle(command?: CommandTag): void {
+  /**
+   * Records the part of the silent nodes in the timeline. `command` is the one that asked for it. `droppedHeals` are the links whose
+   * wish for a heal has just ended.
+   */
+  settle(command?: CommandTag, droppedHeals: readonly DirectedLink[] = []): void {
     const shown = this.#known.world?.cuts ?? new Set();
     const cut = this.#list().filter(
       (link) =>
         this.#get(link).wish?.type === 'cut' && this.#isSilent(link.from) && !shown.has(linkKey(link.from, link.to)),
     );
-    const healed = linksOfKeys([...shown]).filter((link) => {
+    const open = linksOfKeys([...shown]).filter((link) => {
       const { heldUs, wish } = this.#get(link);
       return wish === undefined ? heldUs === undefined : wish.type === 'heal' && !this.#canHold(link);
     });
-    for (const link of healed) this.#set(link, { heldUs: undefined });
+    const healed = open.filter(
+      (link) =>
+        this.#get(link).wish?.type === 'heal' ||
+        droppedHeals.some(({ from, to }) => from === link.from && to === link.to),
+    );
+    for (const link of open) this.#set(link, { heldUs: undefined });
     if (cut.length > 0) this.#known.record({ type: 'cut', links: cut }, undefined, command);
     if (healed.length > 0) this.#known.record({ type: 'heal', links: healed }, undefined, command);
+    this.#recordOpenLinks(open.filter((link) => !healed.includes(link)));
+    this.#followEnds();
+  }
+
+  /** Records links that have opened without a heal of which the page has heard, with an event for each sender and reason. */
+  #recordOpenLinks(links: readonly DirectedLink[]): void {
+    // The node in this page counts as down until it has started.
+    const reasonOf = ({ from, to }: DirectedLink): OpenReason =>
+      this.#forgotten.has(linkKey(from, to)) && !this.#hasEnded(from) ? 'restart' : 'unknown';
+    for (const node of new Set(links.map(({ from }) => from))) {
+      for (const reason of ['restart', 'unknown'] as const) {
+        const own = links.filter((link) => link.from === node && reasonOf(link) === reason);
+        if (own.length > 0) this.#known.recordOpenLinks(own, reason);
+      }
+    }
+  }
+
+  #followEnds(): void {
+    const shown = this.#known.world?.cuts ?? new Set();
+    for (const key of this.#forgotten) if (!shown.has(key)) this.#forgotten.delete(key);
+    for (const { from, to } of linksOfKeys([...shown]))
+      if (this.#hasEnded(from)) this.#forgotten.add(linkKey(from, to));
   }
 
   /** A node holds the cuts of its last report, or any if the page has never heard it. */

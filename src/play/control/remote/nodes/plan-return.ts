@@ -9,6 +9,8 @@ export interface KnownLink {
   /** When the link's sender last reported that it holds the cut. Undefined if it had the link open. */
   readonly heldUs?: number | undefined;
   readonly wish?: Wish | undefined;
+  /** The page has been alone with its own machine since it last heard of this cut. */
+  readonly isOutdated?: boolean;
 }
 
 /**
@@ -19,15 +21,19 @@ export interface KnownLink {
  * `watchStartUs`, the start of the time in which it has been awake and has heard a node. Anything older can have been changed since.
  * The exception is a command that no running node has reported: see docs/operating/real-clusters.md.
  *
+ * A laptop without a network still hears its own node, but that node hears no commands. Its page cannot tell that from the absence of
+ * all other machines. So it sends no cut that it knew then, because a lost cut does less harm than one that returns. It still sends its
+ * own heals, or a cluster of two laptops would lose each waiting heal.
+ *
  * `isHeld`: the node is known to hold the cut now.
  */
 export function planReturn(
-  { heldUs, wish }: KnownLink,
+  { heldUs, wish, isOutdated = false }: KnownLink,
   isHeld: boolean,
   watchStartUs: number,
 ): 'cut' | 'heal' | undefined {
   const knownUs = wish?.askedUs ?? heldUs;
   if (knownUs === undefined || knownUs < watchStartUs) return undefined;
   if (wish?.type === 'heal') return wish.page === 'this' ? 'heal' : undefined;
-  return isHeld ? undefined : 'cut';
+  return isHeld || isOutdated ? undefined : 'cut';
 }

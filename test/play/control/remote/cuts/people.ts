@@ -29,6 +29,8 @@ export class People implements Observer {
   readonly #returnedMs = new Map<Page, number>();
   /** When each page last heard no node, or closed. */
   readonly #blindMs = new Map<Page, number>();
+  /** When each page last reached another machine after a time with only its own. */
+  readonly #rejoinedMs = new Map<Page, number>();
   /** When each page last learned that a link is cut. */
   readonly #toldCutMs = new Map<Page, Map<string, number>>();
   /** The wishes that a page has undone, because no running node had reported them to it. */
@@ -66,6 +68,20 @@ export class People implements Observer {
   noteReturn(page: Page): void {
     this.#returnedMs.set(page, performance.now());
     this.onBlind(page);
+  }
+
+  /** Call when the laptop of a page returns to the network. */
+  noteLaptopReturn(page: Page): void {
+    this.#returnedMs.set(page, performance.now());
+  }
+
+  onRejoin(page: Page): void {
+    this.#rejoinedMs.set(page, performance.now());
+  }
+
+  /** Returns true if that page has reached no machine but its own at some time since it learned of the wish. */
+  wasAlone(wish: Wish, page: Page): boolean {
+    return (this.#rejoinedMs.get(page) ?? -Infinity) >= (wish.seenMs.get(page) ?? Infinity);
   }
 
   onBlind(page: Page): void {

@@ -12,6 +12,8 @@ it.each<[string, KnownLink, string | undefined, string | undefined]>([
   ['an open link', {}, undefined, undefined],
   ['a cut that the node has reported', { heldUs: SINCE }, 'cut', undefined],
   ['a cut that it reported before the watch', { heldUs: BEFORE }, undefined, undefined],
+  ['a cut from a time in which the page was alone', { heldUs: SINCE, isOutdated: true }, undefined, undefined],
+  ['a heal of this page from such a time', { wish: heal(SINCE, 'this'), isOutdated: true }, 'heal', 'heal'],
   ['a cut that it has missed', { wish: cut(SINCE) }, 'cut', undefined],
   ['a cut that it missed before the watch', { wish: cut(BEFORE) }, undefined, undefined],
   ['an old cut that a person has asked for again', { heldUs: BEFORE, wish: cut(SINCE) }, 'cut', undefined],

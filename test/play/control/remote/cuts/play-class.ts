@@ -26,6 +26,7 @@ export async function playClass(
   const pick = <One>(some: readonly One[]): One => some[Math.floor(draw() * some.length)] as One;
   const people = new People(met);
   const room = new Room(() => 1 + Math.floor(drawNoise() * 30), people);
+  if (drawFrom(seed, 'laptops')() < 0.5) room.laptops.set('a', 'n1').set('b', 'n2');
   const story: string[] = [];
   /** When each page or process left, by sleep or without a network. */
   const leftMs = new Map<string, number>();
@@ -56,6 +57,8 @@ export async function playClass(
       if (senders.some((node) => node !== TAB && room.statusOf(node) === 'down')) {
         people.meet('a heal while a node with cuts is down');
       }
+      const isAway = ({ name }: Page): boolean => room.away.has(room.laptops.get(name) ?? '');
+      if (senders.length > 0 && !isAway(page) && listAwake().some(isAway)) people.meet('a laptop misses a heal');
       if (listAwake().length < room.pages.size) people.meet('a page sleeps through a heal');
     }
     page.act(action, id).catch((error: unknown) => tell(`(${id}: ${String(error)})`));
@@ -87,7 +90,8 @@ export async function playClass(
     await pass(Math.max(0, (leftMs.get(name) ?? 0) + ABSENCE_MS - performance.now()));
     tell(`${name} returns`);
     leftMs.delete(name);
-    room.away.delete(name);
+    room.reconnect(name);
+    for (const one of room.pages.values()) if (room.laptops.get(one.name) === name) people.noteLaptopReturn(one);
     const page = room.pages.get(name);
     if (page === undefined) return;
     people.noteReturn(page);
@@ -131,9 +135,12 @@ export async function playClass(
     if (leftMs.has(name)) return bringBack(name);
     if (isReload) return reload(name);
     const sleeper = draw() < 0.6 ? room.pages.get(name) : undefined;
-    tell(`${name} ${sleeper ? 'sleeps' : 'loses its network'}`);
-    leftMs.set(name, performance.now());
-    if (sleeper === undefined) room.away.add(name);
+    // A page on a laptop loses its network together with its node.
+    const absent = sleeper === undefined ? (room.laptops.get(name) ?? name) : name;
+    if (leftMs.has(absent)) return bringBack(absent);
+    tell(`${absent} ${sleeper ? 'sleeps' : 'loses its network'}`);
+    leftMs.set(absent, performance.now());
+    if (sleeper === undefined) room.away.add(absent);
     else sleeper.device.isFrozen = true;
   }
 
@@ -160,6 +167,7 @@ export async function playClass(
     }
   }
 
+  if (room.laptops.size > 0) tell('the page a is on the laptop of n1, and b on that of n2');
   for (const name of ['phone', 'a', 'b'].slice(0, pick([2, 3, 3]))) await room.open(name);
   await pass(1_000);
   for (let count = 0; count < STEPS; count += 1) {
@@ -179,6 +187,8 @@ export async function playClass(
     const senders = wish.type === 'cut' ? people.listInformed(wish) : [wish.page];
     if (senders.every((page) => people.hasLost(wish, page))) {
       people.meet(`limit: each page that could send a ${wish.type} has closed or lost all nodes`);
+    } else if (!isCut && senders.every((page) => people.hasLost(wish, page) || people.wasAlone(wish, page))) {
+      people.meet('limit: each page that could send a cut has reached only its own laptop');
     } else if (isCut && wish.isUnknown) people.meet('limit: the page of a heal has not known the cut');
     else people.mistakes.push(`${link} is ${isCut ? 'cut' : 'open'} after a ${wish.type}`);
   }

@@ -36,6 +36,7 @@ it.skipIf(seeds.length < 40)(
         'a heal waits',
         'a heal while a node with cuts is down',
         'a page sleeps through a heal',
+        'a laptop misses a heal',
         'a cut lasts',
       ]),
     );

@@ -1,6 +1,6 @@
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Action } from '../../../../../src/core/timeline/run/action.ts';
-import { type Page, pass, Room, TAB } from './room.ts';
+import { type Page, pass, type Process, PROCESSES, Room, TAB } from './room.ts';
 
 let room: Room;
 const onSend = vi.fn<(page: Page, action: Action) => void>();
@@ -156,4 +156,217 @@ it('a paused process gets its cuts when it resumes', async () => {
   await act(a, { type: 'cut', links: [{ from: 'n1', to: 'n2' }] });
   await supervise('resume', 'n1');
   expect(room.listCuts()).toEqual(['n1>n2']);
+});
+
+describe('a laptop that leaves the network with its page and its node', () => {
+  async function openLaptops(): Promise<readonly [Page, Page]> {
+    room.laptops.set('a', 'n1').set('b', 'n2');
+    return [await open('a'), await open('b')];
+  }
+
+  async function whileAway(nodes: readonly string[], steps: () => Promise<unknown>): Promise<void> {
+    for (const node of nodes) room.away.add(node);
+    await pass(NOTICE_MS);
+    await steps();
+    for (const node of nodes) room.reconnect(node);
+    await pass(NOTICE_MS);
+  }
+
+  it.each(['n3', 'n2', TAB])('brings no cut of %s back that was healed meanwhile', async (node) => {
+    if (node === TAB) await open('phone');
+    const [a, b] = await openLaptops();
+    await act(a, isolate(node));
+    await whileAway(['n2'], async () => {
+      expect(PROCESSES.filter((id) => b.nodes.isConnected(id))).toEqual(['n2']);
+      await act(a, heal);
+    });
+    expect([room.listCuts(), countShown(a), countShown(b)]).toEqual([[], 0, 0]);
+  });
+
+  it('brings no healed cut back to a node that was down when it left, and is revived after its return', async () => {
+    const [a, b] = await openLaptops();
+    await act(a, isolate('n3'));
+    await supervise('kill', 'n3');
+    await whileAway(['n2'], () => act(a, heal));
+    await supervise('revive', 'n3');
+    expect([room.listCuts(), countShown(a), countShown(b)]).toEqual([[], 0, 0]);
+  });
+
+  it('restores a cut that has lasted through its absence', async () => {
+    const [a] = await openLaptops();
+    await act(a, isolate('n3'));
+    await whileAway(['n2'], async () => room.close('a'));
+    for (const node of ['n2', 'n3']) {
+      await supervise('kill', node);
+      await supervise('revive', node);
+    }
+    expect(room.listCuts()).toHaveLength(4);
+  });
+
+  it('gets the waiting heal from a page that has reached only its own laptop', async () => {
+    const [a] = await openLaptops();
+    await act(a, isolate('n2'));
+    await whileAway(['n2', 'n3'], () => act(a, heal));
+    expect(room.listCuts()).toEqual([]);
+  });
+});
+
+describe('the timeline of a page', () => {
+  /** Each link that has opened, with its reason. */
+  const listOpened = ({ events }: Page): string[] =>
+    events
+      .flatMap(({ event }) => {
+        if (event.type !== 'action' || event.action.type !== 'heal') return [];
+        const tag = event.openReason !== undefined && event.command !== undefined ? ' with a tag' : '';
+        return (event.action.links ?? []).map(({ from, to }) => `${from}>${to} ${event.openReason ?? 'heal'}${tag}`);
+      })
+      .sort();
+  const cut = (from: string, to: string): Action => ({ type: 'cut', links: [{ from, to }] });
+
+  async function sleep(page: Page, steps: () => Promise<unknown>): Promise<void> {
+    room.away.add(page.name);
+    await pass(NOTICE_MS);
+    await steps();
+    room.away.delete(page.name);
+    await pass(NOTICE_MS);
+  }
+
+  it('has no heal if all nodes have ended, and have started without their cuts', async () => {
+    const a = await open('a');
+    await act(a, isolate('n3'));
+    for (const node of ['n1', 'n2']) await supervise('kill', node);
+    await supervise('kill', 'n3');
+    for (const node of PROCESSES) room.supervise('revive', node);
+    await pass(NOTICE_MS);
+    // No node was left to report the end of n3.
+    expect(listOpened(a)).toEqual(['n1>n3 restart', 'n2>n3 restart', 'n3>n1 unknown', 'n3>n2 unknown']);
+  });
+
+  it.each(['n3', TAB])('gives no reason if it has missed the heal of %s, which restarted earlier', async (node) => {
+    const [phone, a] = [await open('phone'), await open('a')];
+    await act(phone, cut(node, 'n1'));
+    for (const type of ['kill', 'revive'] as const) {
+      await (node === TAB ? act(phone, { type, node }) : supervise(type, node));
+    }
+    await pass(1_000);
+    await sleep(a, () => act(phone, heal));
+    expect([listOpened(phone), listOpened(a)]).toEqual([[`${node}>n1 heal`], [`${node}>n1 unknown`]]);
+  });
+
+  it.each(['is away', 'is down', 'ends while it is away'])(
+    'has the heal of any page for a node that %s',
+    async (how) => {
+      const [a, b] = [await open('a'), await open('b')];
+      await act(a, isolate('n3'));
+      if (how === 'is down') await supervise('kill', 'n3');
+      else room.away.add('n3');
+      await pass(NOTICE_MS);
+      await act(a, heal);
+      if (how === 'ends while it is away') {
+        await supervise('kill', 'n3');
+        expect([countShown(a), countShown(b)]).toEqual([0, 0]);
+      }
+      room.away.delete('n3');
+      await supervise('revive', 'n3');
+      await pass(NOTICE_MS);
+      const healed = ['n1>n3 heal', 'n2>n3 heal', 'n3>n1 heal', 'n3>n2 heal'];
+      expect([listOpened(a), listOpened(b)]).toEqual([healed, healed]);
+    },
+  );
+
+  it('has a waiting heal of another page that has reached the node first', async () => {
+    const [a, b] = [await open('a'), await open('b')];
+    await act(a, isolate('n3'));
+    room.away.add('n3');
+    await pass(NOTICE_MS);
+    await act(a, heal);
+    await sleep(b, async () => {
+      room.away.delete('n3');
+      await pass(NOTICE_MS);
+    });
+    expect(listOpened(b)).toEqual(['n1>n3 heal', 'n2>n3 heal', 'n3>n1 heal', 'n3>n2 heal']);
+  });
+});
+
+it('a page still sends its waiting heal after another page has healed too, and has closed', async () => {
+  const [a, b] = [await open('a'), await open('b')];
+  await act(a, isolate('n3'));
+  room.away.add('n3');
+  await pass(NOTICE_MS);
+  await act(a, heal);
+  await act(b, { type: 'cut', links: [{ from: 'n1', to: 'n2' }] });
+  await act(b, heal);
+  room.close('b');
+  room.away.delete('n3');
+  await pass(NOTICE_MS);
+  expect(room.listCuts()).toEqual([]);
+});
+
+it('a late part of a command does not undo a newer heal', async () => {
+  const [a] = [await open('a'), await open('b')];
+  await supervise('kill', 'n3');
+  room.away.add('n1');
+  void a.act(isolate('n3'));
+  await pass(300);
+  const links = [
+    { from: 'n2', to: 'n3' },
+    { from: 'n3', to: 'n2' },
+  ];
+  await act(a, { type: 'heal', links });
+  room.away.delete('n1');
+  await pass(1_000);
+  room.close('a');
+  await supervise('revive', 'n3');
+  expect(room.listCuts()).toEqual(['n1>n3', 'n3>n1']);
+});
+
+it('a cut whose heal was lost does not come back when its node restarts', async () => {
+  const [a] = [await open('a'), await open('b')];
+  await act(a, isolate('n3'));
+  room.away.add('n3');
+  await pass(NOTICE_MS);
+  await act(a, heal);
+  room.close('a');
+  room.away.delete('n3');
+  await pass(NOTICE_MS);
+  expect(room.listCuts()).toEqual(['n3>n1', 'n3>n2']);
+  await supervise('kill', 'n3');
+  await supervise('revive', 'n3');
+  expect(room.listCuts()).toEqual([]);
+});
+
+it('a node that is down gets a cut from before the watch if a person asks for it again', async () => {
+  const a = await open('a');
+  await act(a, { type: 'cut', links: [{ from: 'n3', to: 'n1' }] });
+  await supervise('kill', 'n3');
+  room.away.add('a');
+  await pass(NOTICE_MS);
+  room.away.delete('a');
+  await pass(NOTICE_MS);
+  await act(a, isolate('n3'));
+  await supervise('revive', 'n3');
+  expect(room.listCuts()).toHaveLength(4);
+});
+
+it('a new node does not get the cuts of a former member with its name', async () => {
+  await open('phone');
+  const a = await open('a');
+  await act(a, { type: 'cut', links: [{ from: TAB, to: 'n1' }] });
+  room.close('phone');
+  await pass(500);
+  a.nodes.setDeparted([TAB]);
+  a.nodes.setDeparted([]);
+  await open('phone');
+  expect([room.isTabRunning, room.listCuts()]).toEqual([true, []]);
+});
+
+it('a cut that a process has refused is not made when it restarts', async () => {
+  const a = await open('a');
+  vi.spyOn((room.processes.get('n1') as Process).faults, 'apply').mockImplementationOnce(() => {
+    throw new Error('Refused.');
+  });
+  await expect(act(a, { type: 'cut', links: [{ from: 'n1', to: 'n2' }] })).rejects.toThrow('Refused.');
+  await supervise('kill', 'n1');
+  await supervise('revive', 'n1');
+  expect(room.listCuts()).toEqual([]);
 });

@@ -2,6 +2,7 @@ import { EventEmitter } from 'node:events';
 import { vi } from 'vitest';
 import type { WebSocket } from 'ws';
 import type { NodeFrame, PageFrame } from '../../../../../src/adapter/protocol/attach-protocol.ts';
+import { SILENCE_LIMIT_MS } from '../../../../../src/adapter/protocol/away-watch.ts';
 import { performerOf } from '../../../../../src/adapter/protocol/performer.ts';
 import {
   type AttachableNode,
@@ -67,6 +68,8 @@ export interface Observer {
   onSend?(page: Page, action: Action, commandId: string | undefined): void;
   /** The page has no connection to a process that runs. */
   onBlind?(page: Page): void;
+  /** The page reaches another machine after a time with only its own. */
+  onRejoin?(page: Page): void;
   /** The node in that page carries out an action of a command. */
   onOwnAction?(page: Page, commandId: string): void;
 }
@@ -77,6 +80,8 @@ export class Room {
   readonly pages = new Map<string, Page>();
   /** The processes and pages without a network. */
   readonly away = new Set<string>();
+  /** The process on the laptop of each page. The two still hear each other while that process is away. */
+  readonly laptops = new Map<string, string>();
   /** The links that the worker of the tab's node has cut. */
   readonly tabCuts = new Set<string>();
   isTabRunning = false;
@@ -120,10 +125,38 @@ export class Room {
     for (const listener of this.#listeners) listener();
   }
 
+  /** Ends the absence of a process or a page. */
+  reconnect(name: string): void {
+    this.away.delete(name);
+    if (this.#isLaptop(name)) for (const listener of this.#listeners) listener();
+  }
+
+  #isLaptop(id: string): boolean {
+    return [...this.laptops.values()].includes(id);
+  }
+
+  #isBlocked(page: string, id: string): boolean {
+    const machine = this.laptops.get(page) ?? page;
+    return machine !== id && (this.away.has(id) || this.away.has(machine));
+  }
+
+  /** Stands in for `HostedLink`, which knows which machines a page reaches. */
+  #watchMachines(page: Page, own: string): void {
+    let reachedMs = performance.now();
+    setInterval(() => {
+      if (PROCESSES.every((id) => id === own || this.#isBlocked(page.name, id))) return;
+      if (performance.now() - reachedMs > SILENCE_LIMIT_MS) {
+        this.#observer.onRejoin?.(page);
+        page.nodes.noteRejoin();
+      }
+      reachedMs = performance.now();
+    }, TICK_MS / 2);
+  }
+
   /** Undefined if no process answers. */
   async open(name: string): Promise<Page | undefined> {
     if (name === 'phone') this.#members = [...PROCESSES, TAB];
-    const first = PROCESSES.find((id) => this.statusOf(id) === 'up' && !this.away.has(id)) ?? 'n1';
+    const first = PROCESSES.find((id) => this.statusOf(id) === 'up' && !this.#isBlocked(name, id)) ?? 'n1';
     const device = new Device();
     const [problems, events]: [string[], TimelineEvent[]] = [[], []];
     let member: RemoteMember | undefined;
@@ -151,6 +184,8 @@ export class Room {
     device.run(() => setInterval(() => nodes.findCompleteUs(), 100));
     const isHeard = (id: string): boolean => nodes.isConnected(id) && this.statusOf(id) === 'up';
     device.run(() => setInterval(() => PROCESSES.some(isHeard) || this.#observer.onBlind?.(page), 2 * TICK_MS));
+    const own = this.laptops.get(name);
+    if (own !== undefined) device.run(() => this.#watchMachines(page, own));
     await pass(200);
     const introduction = await Promise.race([introduced, Promise.resolve(undefined)]);
     if (introduction === undefined) {
@@ -158,14 +193,14 @@ export class Room {
       return undefined;
     }
     if (name === 'phone') {
-      const own = new RemoteMember({
+      const tab = new RemoteMember({
         nodes,
         introduction,
         factory: this.#watchWorker(page),
         onFailure: () => undefined,
       });
-      member = own;
-      device.run(() => own.start(TAB)).catch((error: unknown) => problems.push(String(error)));
+      member = tab;
+      device.run(() => tab.start(TAB)).catch((error: unknown) => problems.push(String(error)));
       await pass(200);
     }
     return page;
@@ -235,7 +270,7 @@ export class Room {
       resume() {},
     });
     const latencyMs = this.#drawLatencyMs();
-    const isBlocked = (): boolean => this.away.has(id) || this.away.has(page.name);
+    const isBlocked = (): boolean => this.#isBlocked(page.name, id);
     const createLane = (receiver: Device) => {
       const waiting: (() => void)[] = [];
       const flush = (): void => {
@@ -331,9 +366,11 @@ export class Room {
         if (result?.type !== 'done') throw new CommandRefusedError('The tab has not done it.');
       },
     };
+    // Each laptop has a supervisor of its own.
+    const isOffline = (one: string): boolean => this.#isLaptop(one) && this.away.has(one);
     const supervision: AttachOptions['supervision'] = {
       states: () =>
-        PROCESSES.map((peer) => ({
+        PROCESSES.filter((peer) => peer === id || !(isOffline(id) || isOffline(peer))).map((peer) => ({
           node: peer,
           status: this.statusOf(peer),
           sinceUs: this.#changedUs.get(peer),
