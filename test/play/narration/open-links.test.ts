@@ -8,8 +8,8 @@ import { joinParts } from '../../../src/ui/views/diagram/marks.ts';
 import { narrateEvents, narrateSteps } from '../../support/narrated.ts';
 
 /** Plays an isolation and its end. Each node's part of the heal becomes the event of a page that has heard of no heal. */
-function play(isolated: string, openReason: OpenReason, afterMs: number): Narrated {
-  const steps = `timeout 1; wait 500ms; isolate ${isolated}; wait 2000ms; heal; wait ${afterMs}ms`;
+function play(isolated: string, openReason: OpenReason, afterMs: number, before = 'wait 2000ms'): Narrated {
+  const steps = `timeout 1; wait 500ms; isolate ${isolated}; ${before}; heal; wait ${afterMs}ms`;
   const { timeline, config, shownUs } = narrateSteps(steps, { nodes: 3, checkQuorum: true });
   const events = timeline.slice().flatMap((timed): TimelineEvent | TimelineEvent[] => {
     if (timed.event.type !== 'action' || timed.event.action.type !== 'heal') return timed;
@@ -53,6 +53,12 @@ describe.each([
       const words = write(seen, format).replaceAll(/<script.*?<\/script>/gs, '');
       expect(words.match(/.{0,40}(?:\bheal(?:s|ed)?\b|repaired).{0,40}/gi), format).toBeNull();
     }
+  });
+
+  it('do not lengthen the episode of a write', () => {
+    const episodes = write(play('n3', reason, 1, 'wait 100ms; x=1 on 1; wait 1000ms'), 'markdown').split(/^#+ \d+\. /m);
+    expect(episodes.at(-2)).toMatch(/^x=1 is committed/);
+    expect(episodes.at(-1)).toMatch(/^The page finds open links/);
   });
 
   it('keep their reason in a saved timeline', () => {

@@ -18,7 +18,7 @@ import { findOpenLinks } from '../../../core/timeline/events/open-links.ts';
 export interface Cut {
   /**
    * `election`: the cluster elects a leader, or loses one, without an action as the cause. Only real clusters have the last two:
-   * their members change, or their nodes report that connections are lost or back.
+   * their members change, or connections are lost or back, or links are found open.
    */
   readonly cause: 'start' | 'action' | 'request' | 'election' | 'members' | 'connections';
   /** Set if it begins with the end of this node's stream. */
@@ -104,18 +104,23 @@ export class EpisodeCutter {
   see(row: Row, seen: Seen): void {
     const { index, event } = row;
     const body = event.event;
-    const isAction = body.type === 'action' && body.action.type !== 'request';
+    const isOpening = findOpenLinks(body) !== undefined;
+    const isAction = body.type === 'action' && body.action.type !== 'request' && !isOpening;
     const contact = isAction ? findContactChange(body.action, row.before) : undefined;
     if (contact?.isLoss === true && this.#explainsElection(contact, row, seen)) {
       this.#gap = { lost: this.#gap?.lost ?? new Set(), lastUs: event.atUs };
     }
     const step = this.#steps?.place(row);
     const changes = this.#connections?.see(row) ?? [];
-    const isFound = isInitialState(body) || findOpenLinks(body) !== undefined;
-    const continues = isFound || (contact !== undefined && this.#continuesGap(contact, event.atUs));
+    const continues =
+      isInitialState(body) ||
+      (isOpening && this.#explainsOpening(event.atUs)) ||
+      (contact !== undefined && this.#continuesGap(contact, event.atUs));
     const begun =
       step ??
-      (this.#isNewFault(changes, event.atUs, seen) || this.#isNewSilence(row, seen) ? 'connections' : undefined);
+      (isOpening || this.#isNewFault(changes, event.atUs, seen) || this.#isNewSilence(row, seen)
+        ? 'connections'
+        : undefined);
     const cause = seen.isQuiet || continues || begun === 'same' ? undefined : (begun ?? this.#findCause(row, seen));
     if (isAction) this.#lastAction = { atUs: event.atUs, action: body.action };
     this.#steps?.note(row, cause !== undefined);
@@ -131,6 +136,7 @@ export class EpisodeCutter {
       if (cause === 'connections' && body.type === 'stream-changed') this.#current.silentNode = event.actor;
       this.cuts.push(this.#current);
     }
+    this.#canUnseat ||= isOpening;
     if (step !== undefined && body.type === 'configuration-changed') {
       this.#canUnseat = !body.configuration.voters.includes(event.actor);
     }
@@ -191,6 +197,12 @@ export class EpisodeCutter {
     const { cause, before } = this.#current;
     const [was, is] = [before.nodes[node], row.before.nodes[node]];
     return cause === 'election' && (hadOutage || (was?.role === 'leader' && was.term === is?.term));
+  }
+
+  /** The page finds open links when it reaches a node again, so mostly just after an action or a change of contact. */
+  #explainsOpening(atUs: number): boolean {
+    const { cause, fromUs } = this.#current;
+    return cause !== 'request' && atUs - (this.#gap?.lastUs ?? fromUs) <= CONTACT_BURST_US;
   }
 
   #continuesGap({ node, isLoss }: ContactChange, atUs: number): boolean {

@@ -166,6 +166,7 @@ function nameUnrest({ facts, outages }: Episode, context: EpisodeContext): strin
 function nameStart(episode: Episode, context: EpisodeContext): string {
   const { origin, isPartial } = context.provenance;
   if (episode.silentNode !== undefined) return `The page lacks events of ${nameNode(context, episode.silentNode)}`;
+  if (listFacts(episode.facts, 'open-links').length > 0) return 'The page finds open links';
   if (episode.firstIndex > 0) return nameUnrest(episode, context) ?? 'The cluster runs';
   return origin === 'simulator' && isPartial !== true ? 'The nodes start' : 'The recording begins';
 }
