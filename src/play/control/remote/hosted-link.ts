@@ -54,14 +54,13 @@ const NO_HOST = 'The host is unreachable, and only the host can do that.';
 export class HostedLink {
   /** Called after each change of the roster, and with the processes of each machine. */
   onState: (state: MachineState) => void = () => undefined;
-  /** Called before `onState` when the page reaches the other machines again, after it has lost all but the one that serves it. */
+  /** Called before `onState` when the page stops being alone. */
   onRejoin: () => void = () => undefined;
   readonly #access: HostedAccess;
   readonly #mesh: MachineMesh;
   #known: { readonly cluster: string; readonly roster: Roster } | undefined;
   #status: HostedStatus | undefined;
   #hasEnded = false;
-  /** The page has lost a machine, and has reached none since but the one that serves it. */
   #isAlone = false;
   /** Where the machine that has served the page was then. */
   #origin: Place | undefined;
@@ -77,7 +76,7 @@ export class HostedLink {
       onState: (state) => this.#takeState(state),
       onLost: (loss, address) => {
         this.#hasEnded ||= loss === 'secret' && address === this.#hostAddress;
-        this.#isAlone ||= this.#known !== undefined && !this.#reachesOtherMachine;
+        this.#isAlone ||= this.#known !== undefined && this.#countReached() < 2;
         this.#status = undefined;
       },
     });
@@ -99,6 +98,11 @@ export class HostedLink {
 
   get roster(): Roster {
     return this.#connected.roster;
+  }
+
+  /** The page has lost a machine, and reaches at most one. That can be its own laptop, without a network. */
+  get isAlone(): boolean {
+    return this.#isAlone;
   }
 
   /** The page knows the cluster even while all its nodes are down. */
@@ -182,8 +186,8 @@ export class HostedLink {
     return this.#known?.roster.places.find(({ id }) => id === HOST_ID)?.address ?? this.#access.address;
   }
 
-  get #reachesOtherMachine(): boolean {
-    return listMachines(this.roster).some(({ id }) => id !== this.#origin?.id && this.#find(id) !== undefined);
+  #countReached(): number {
+    return listMachines(this.roster).filter(({ id }) => this.#find(id) !== undefined).length;
   }
 
   async #askHost(request: MachineRequest): Promise<unknown> {
@@ -228,7 +232,7 @@ export class HostedLink {
     // The host can start over also when a guest has removed its nodes.
     const addresses = [this.#hostAddress, ...listMachines(roster).map(({ address }) => address)];
     this.#mesh.setAddresses(addresses.filter((one) => this.#mayDial(one)).map((one) => this.#toDialled(one)));
-    if (this.#isAlone && (this.#reachesOtherMachine || listMachines(roster).every(({ id }) => this.#find(id)))) {
+    if (this.#isAlone && this.#countReached() >= Math.min(2, listMachines(roster).length)) {
       this.#isAlone = false;
       this.onRejoin();
     }

@@ -111,12 +111,14 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
 
   #connect(address: string, merge: EventMerge): RemoteNodes {
     const { token, openSocket, nowUs, link } = this.#options;
+    const hasParent = (node: NodeId): boolean =>
+      link?.states.some(({ processes }) => processes.some((process) => process.node === node)) === true;
     return new RemoteNodes({
       address,
       token,
       hosted: link?.introduction,
-      hasParent: (node) =>
-        link?.states.some(({ processes }) => processes.some((process) => process.node === node)) === true,
+      hasParent,
+      isAloneWithout: (node) => link?.isAlone === true && !hasParent(node),
       openSocket,
       nowUs,
       onEvents: (stream, events) => merge.add(stream, events),

@@ -63,7 +63,7 @@ export class RemoteNodes {
     this.#contact = new PageContact(options, known, connections);
     this.#commands = new NodeCommands(options, known, connections, this.#contact);
     this.#cuts = new LinkCuts(known, this.#contact, options.nowUs);
-    this.#sender = new CutSender(this.#cuts, known, connections, this.#commands, options.onProblem);
+    this.#sender = new CutSender(this.#cuts, known, connections, this.#commands, options);
     this.#liveness = new NodeLiveness(options, known, connections, this.#contact, this.#sender);
     this.#ownTab = new OwnTab();
     this.#otherTabs = new OtherTabs(known, connections, this.#cuts, this.#sender, this.#ownTab);
@@ -172,9 +172,9 @@ export class RemoteNodes {
     this.#liveness.updateProcesses(processes);
   }
 
-  /** Call when the page reaches another machine after a time with only its own, before it reaches a node there. */
+  /** Call when the page reaches another machine after a time with only its own. */
   noteRejoin(): void {
-    this.#cuts.outdateSilentCuts();
+    this.#cuts.outdateCuts();
   }
 
   /** Call when the worker of this page starts its node. Returns the cuts that the node gets. */

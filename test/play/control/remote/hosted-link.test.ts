@@ -39,7 +39,7 @@ it.each([
   ['loses both other machines', 'n1 n2 n3', '+n2 +n3 -n3 -n2 +n1 +n3! +n2'],
   ['loses the only other machine', 'n1 n2', '+n2 -n2 +n1 +n2! +n2'],
   ['loses the only machine', 'n1', '-n1 +n1! +n1'],
-  ['loses only the machine that serves it', 'n1 n2', '+n2 -n1 +n2 +n1'],
+  ['reaches only a machine that does not serve it', 'n1 n2 n3', '+n2 +n3 -n1 -n3 +n2 +n1!'],
 ])('a page that %s knows whether it was alone, before it dials a node', async (_, machines, steps) => {
   mesh.machines = machines.split(' ');
   const link = await HostedLink.connect({ address: '127.0.0.1:7401', secret: 'secret' }, () => new FakeSocket());

@@ -7,6 +7,7 @@ import type { KnownWorld } from './known-world.ts';
 import type { CutOrHeal, LinkCuts } from './link-cuts.ts';
 import type { NodeCommands } from './node-commands.ts';
 import type { NodeConnections } from './node-connections.ts';
+import type { RemoteNodesOptions } from './options.ts';
 
 /** Sends an action to the process or the tab of that node. */
 export type Execute = (node: NodeId, action: CutOrHeal) => Promise<void>;
@@ -22,20 +23,20 @@ export class CutSender {
   readonly #known: KnownWorld;
   readonly #connections: NodeConnections;
   readonly #commands: NodeCommands;
-  readonly #onProblem: (message: string) => void;
+  readonly #options: RemoteNodesOptions;
 
   constructor(
     cuts: LinkCuts,
     known: KnownWorld,
     connections: NodeConnections,
     commands: NodeCommands,
-    onProblem: (message: string) => void,
+    options: RemoteNodesOptions,
   ) {
     this.#cuts = cuts;
     this.#known = known;
     this.#connections = connections;
     this.#commands = commands;
-    this.#onProblem = onProblem;
+    this.#options = options;
   }
 
   /** Carries out a command that changes cuts. It waits only for the nodes that can answer. */
@@ -87,7 +88,7 @@ export class CutSender {
 
   /** Call when a process has reported its cuts on a connection that began at `attachedUs`. */
   restore(node: NodeId, attachedUs: number): void {
-    this.#restore(node, node, attachedUs)?.catch((error: unknown) => this.#onProblem(errorMessage(error)));
+    this.#restore(node, node, attachedUs)?.catch((error: unknown) => this.#options.onProblem(errorMessage(error)));
   }
 
   /** Call when the events of a node in another tab arrive again. It reports its cuts afterwards. Undefined if there is nothing to send. */
@@ -96,9 +97,11 @@ export class CutSender {
   }
 
   #restore(node: NodeId, through: NodeId, reportUs: number | undefined): Promise<unknown> | undefined {
+    // A node can return before the page reaches its machine, and a tab has none.
+    if (this.#options.isAloneWithout?.(node) === true) this.#cuts.outdateCuts(node);
     const { cuts, heals, hasDroppedHeal } = this.#cuts.handleReturn(node, reportUs);
     if (hasDroppedHeal) {
-      this.#onProblem(
+      this.#options.onProblem(
         `The heal was not sent to ${node}, because this page lost all nodes or slept meanwhile, and cannot know of a newer cut. If its links are still cut, heal them again.`,
       );
     }
@@ -127,7 +130,7 @@ export class CutSender {
       const stopWaiting = (): void => {
         this.#cuts.settle(command);
         resolve();
-        delivery.catch((error: unknown) => this.#onProblem(errorMessage(error)));
+        delivery.catch((error: unknown) => this.#options.onProblem(errorMessage(error)));
       };
       const change = { node, stopWaiting };
       const forget = (): boolean => this.#unanswered.delete(change);

@@ -28,8 +28,8 @@ export class LinkCuts {
   readonly #links = new Map<string, KnownLink>();
   /** The nodes that have reported their cuts to this page. */
   readonly #heard = new Set<NodeId>();
-  /** The keys of the links that are shown as cut, and whose sender has ended since it last reported that cut. */
-  readonly #forgotten = new Set<string>();
+  /** For the key of a link that is shown as cut: what the page has last seen that can have ended the cut since its node reported it. */
+  readonly #endings = new Map<string, 'heal' | 'restart'>();
   /** The actions of each command that are noted already, as JSON. Each node reports its part, and a late part must not undo a newer command. */
   readonly #noted = new RecentCommands<readonly string[] | 'own'>();
   readonly #known: KnownWorld;
@@ -78,9 +78,11 @@ export class LinkCuts {
 
   /** Call when a node has made that change, has refused it, or does not need it. */
   dropWishes({ type, links = [] }: CutOrHeal, command?: CommandTag): void {
-    const dropped = links.filter((link) => this.#get(link).wish?.type === type);
-    for (const link of dropped) this.#set(link, { wish: undefined });
-    this.settle(command, type === 'heal' ? dropped : []);
+    for (const link of links.filter((one) => this.#get(one).wish?.type === type)) {
+      if (type === 'heal') this.#endings.set(linkKey(link.from, link.to), 'heal');
+      this.#set(link, { wish: undefined });
+    }
+    this.settle(command);
   }
 
   /** Takes a cut or a heal that a node has reported. If the timeline lacks that heal, this records the links that were shown as cut. */
@@ -88,7 +90,7 @@ export class LinkCuts {
     for (const link of action.links ?? []) {
       this.#heard.add(link.from);
       this.#set(link, { heldUs: action.type === 'cut' ? this.#nowUs() : undefined, isOutdated: false });
-      if (action.type === 'cut') this.#forgotten.delete(linkKey(link.from, link.to));
+      if (action.type === 'cut') this.#endings.delete(linkKey(link.from, link.to));
     }
     if (command !== undefined) this.#follow(command);
     this.dropWishes(action, command);
@@ -101,9 +103,11 @@ export class LinkCuts {
     }
   }
 
-  /** Call when the page may have missed a heal, although it has heard a node. */
-  outdateSilentCuts(): void {
-    for (const link of this.#list()) if (this.#isSilent(link.from)) this.#set(link, { isOutdated: true });
+  /** Call when the page may have missed a heal for that node, although it has heard another one. Default: for all silent nodes. */
+  outdateCuts(node?: NodeId): void {
+    for (const link of this.#list(node)) {
+      if (node !== undefined || this.#isSilent(link.from)) this.#set(link, { isOutdated: true });
+    }
   }
 
   /** Call when a node has left the cluster. A new one can get its name. */
@@ -121,13 +125,13 @@ export class LinkCuts {
     const watchStartUs = this.#contact.findWatchStartUs();
     const [cuts, heals]: [DirectedLink[], DirectedLink[]] = [[], []];
     let hasDroppedHeal = false;
-    const healed = this.#list(node).filter((link) => this.#get(link).wish?.type === 'heal');
     for (const link of this.#list(node)) {
       const known = this.#get(link);
       const isHeld = reportUs !== undefined && (known.heldUs ?? -Infinity) >= reportUs;
       const heldUs = isHeld || reportUs === undefined ? known.heldUs : undefined;
       const plan = planReturn(known, isHeld, watchStartUs);
       let { wish } = known;
+      if (wish?.type === 'heal' && !isHeld) this.#endings.set(linkKey(link.from, link.to), 'heal');
       if (plan === 'cut') wish ??= { type: 'cut', askedUs: this.#nowUs() };
       else if (plan === undefined && wish?.type === 'heal') {
         hasDroppedHeal ||= wish.page === 'this' && heldUs !== undefined;
@@ -138,7 +142,7 @@ export class LinkCuts {
       this.#set(link, { heldUs, wish });
     }
     if (reportUs !== undefined) this.#heard.add(node);
-    this.settle(undefined, healed);
+    this.settle();
     return { cuts, heals, hasDroppedHeal };
   }
 
@@ -184,11 +188,8 @@ export class LinkCuts {
     return { cuts, heals };
   }
 
-  /**
-   * Records the part of the silent nodes in the timeline. `command` is the one that asked for it. `droppedHeals` are the links whose
-   * wish for a heal has just ended.
-   */
-  settle(command?: CommandTag, droppedHeals: readonly DirectedLink[] = []): void {
+  /** Records the part of the silent nodes in the timeline. `command` is the one that asked for it. */
+  settle(command?: CommandTag): void {
     const shown = this.#known.world?.cuts ?? new Set();
     const cut = this.#list().filter(
       (link) =>
@@ -199,22 +200,20 @@ export class LinkCuts {
       return wish === undefined ? heldUs === undefined : wish.type === 'heal' && !this.#canHold(link);
     });
     const healed = open.filter(
-      (link) =>
-        this.#get(link).wish?.type === 'heal' ||
-        droppedHeals.some(({ from, to }) => from === link.from && to === link.to),
+      (link) => this.#get(link).wish?.type === 'heal' || this.#endings.get(linkKey(link.from, link.to)) === 'heal',
     );
     for (const link of open) this.#set(link, { heldUs: undefined });
     if (cut.length > 0) this.#known.record({ type: 'cut', links: cut }, undefined, command);
     if (healed.length > 0) this.#known.record({ type: 'heal', links: healed }, undefined, command);
     this.#recordOpenLinks(open.filter((link) => !healed.includes(link)));
-    this.#followEnds();
+    this.#updateEndings();
   }
 
   /** Records links that have opened without a heal of which the page has heard, with an event for each sender and reason. */
   #recordOpenLinks(links: readonly DirectedLink[]): void {
     // The node in this page counts as down until it has started.
     const reasonOf = ({ from, to }: DirectedLink): OpenReason =>
-      this.#forgotten.has(linkKey(from, to)) && !this.#hasEnded(from) ? 'restart' : 'unknown';
+      this.#endings.get(linkKey(from, to)) === 'restart' && !this.#hasEnded(from) ? 'restart' : 'unknown';
     for (const node of new Set(links.map(({ from }) => from))) {
       for (const reason of ['restart', 'unknown'] as const) {
         const own = links.filter((link) => link.from === node && reasonOf(link) === reason);
@@ -223,11 +222,12 @@ export class LinkCuts {
     }
   }
 
-  #followEnds(): void {
+  #updateEndings(): void {
     const shown = this.#known.world?.cuts ?? new Set();
-    for (const key of this.#forgotten) if (!shown.has(key)) this.#forgotten.delete(key);
-    for (const { from, to } of linksOfKeys([...shown]))
-      if (this.#hasEnded(from)) this.#forgotten.add(linkKey(from, to));
+    for (const key of this.#endings.keys()) if (!shown.has(key)) this.#endings.delete(key);
+    for (const { from, to } of linksOfKeys([...shown])) {
+      if (this.#hasEnded(from)) this.#endings.set(linkKey(from, to), 'restart');
+    }
   }
 
   /** A node holds the cuts of its last report, or any if the page has never heard it. */

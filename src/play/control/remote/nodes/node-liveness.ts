@@ -88,7 +88,10 @@ export class NodeLiveness {
       else this.#starts.delete(node);
       // It counts as up when it is connected.
       if (status === 'up') this.#connections.get(node)?.retryNow();
-      if (status === 'up' && known === 'paused') this.#sender.resume(node);
+      if (status === 'up' && known === 'paused') {
+        this.#contact.noteResume();
+        this.#sender.resume(node);
+      }
       // A node that was only unreachable is now known to be down.
       if (known === undefined || (known === status && status !== 'down')) continue;
       // The page had lost its machine.

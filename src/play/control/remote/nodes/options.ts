@@ -14,6 +14,8 @@ export interface RemoteNodesOptions {
   readonly hosted?: ClusterIntroduction | undefined;
   /** Returns true while the page is connected to the parent process of that node. */
   readonly hasParent?: (node: NodeId) => boolean;
+  /** Returns true while the page has lost all machines but one, if that one does not run the node. */
+  readonly isAloneWithout?: (node: NodeId) => boolean;
   readonly openSocket: OpenSocket;
   /** The page's clock, microseconds since 1970. */
   readonly nowUs: () => number;

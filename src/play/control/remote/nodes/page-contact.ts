@@ -81,6 +81,11 @@ export class PageContact {
     if (returned !== undefined && this.#hearsNoNode(returned)) this.#watchStartUs = this.#options.nowUs();
   }
 
+  /** Call before a resume is recorded. The connection to a paused node survives a time without a network. */
+  noteResume(): void {
+    if (this.#hearsNoNode()) this.#watchStartUs = this.#options.nowUs();
+  }
+
   /** Since when the page has kept watch: it was awake, and heard a node. Microseconds since 1970, or Infinity while it hears none. */
   findWatchStartUs(): number {
     // A page that has just woken may not have noticed yet.

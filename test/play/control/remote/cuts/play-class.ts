@@ -26,7 +26,9 @@ export async function playClass(
   const pick = <One>(some: readonly One[]): One => some[Math.floor(draw() * some.length)] as One;
   const people = new People(met);
   const room = new Room(() => 1 + Math.floor(drawNoise() * 30), people);
-  if (drawFrom(seed, 'laptops')() < 0.5) room.laptops.set('a', 'n1').set('b', 'n2');
+  const drawLaptops = drawFrom(seed, 'laptops');
+  if (drawLaptops() < 0.5) room.laptops.set('a', 'n1').set('b', 'n2');
+  if (drawLaptops() < 0.5) room.rejoinMs = 3_000;
   const story: string[] = [];
   /** When each page or process left, by sleep or without a network. */
   const leftMs = new Map<string, number>();

@@ -183,6 +183,14 @@ describe('a laptop that leaves the network with its page and its node', () => {
     expect([room.listCuts(), countShown(a), countShown(b)]).toEqual([[], 0, 0]);
   });
 
+  it('brings no healed cut back to a node that answers before its machine', async () => {
+    const [a] = await openLaptops();
+    room.rejoinMs = Infinity;
+    await act(a, isolate('n3'));
+    await whileAway(['n2'], () => act(a, heal));
+    expect(room.listCuts()).toEqual([]);
+  });
+
   it('brings no healed cut back to a node that was down when it left, and is revived after its return', async () => {
     const [a, b] = await openLaptops();
     await act(a, isolate('n3'));
@@ -274,17 +282,24 @@ describe('the timeline of a page', () => {
     },
   );
 
-  it('has a waiting heal of another page that has reached the node first', async () => {
-    const [a, b] = [await open('a'), await open('b')];
-    await act(a, isolate('n3'));
-    room.away.add('n3');
+  it.each(['n3', TAB])('has a waiting heal of another page that has reached %s first', async (node) => {
+    const [, a, b] = [await open('phone'), await open('a'), await open('b')];
+    const absent = node === TAB ? 'phone' : node;
+    await act(a, {
+      type: 'cut',
+      links: [
+        { from: node, to: 'n1' },
+        { from: 'n1', to: node },
+      ],
+    });
+    room.away.add(absent);
     await pass(NOTICE_MS);
     await act(a, heal);
     await sleep(b, async () => {
-      room.away.delete('n3');
+      room.away.delete(absent);
       await pass(NOTICE_MS);
     });
-    expect(listOpened(b)).toEqual(['n1>n3 heal', 'n2>n3 heal', 'n3>n1 heal', 'n3>n2 heal']);
+    expect(listOpened(b)).toEqual([`n1>${node} heal`, `${node}>n1 heal`]);
   });
 });
 
@@ -300,6 +315,19 @@ it('a page still sends its waiting heal after another page has healed too, and h
   room.away.delete('n3');
   await pass(NOTICE_MS);
   expect(room.listCuts()).toEqual([]);
+});
+
+it('a page that was off the network brings no healed cut back if it first hears a node that was paused', async () => {
+  const [a, b] = [await open('a'), await open('b')];
+  await act(a, { type: 'cut', links: [{ from: 'n1', to: 'n2' }] });
+  await supervise('pause', 'n3');
+  room.away.add('b');
+  await pass(NOTICE_MS + 1_400);
+  await act(a, heal);
+  room.away.delete('b');
+  await supervise('resume', 'n3');
+  await pass(NOTICE_MS);
+  expect([room.listCuts(), countShown(b)]).toEqual([[], 0]);
 });
 
 it('a late part of a command does not undo a newer heal', async () => {

@@ -85,6 +85,9 @@ export class Room {
   /** The links that the worker of the tab's node has cut. */
   readonly tabCuts = new Set<string>();
   isTabRunning = false;
+  /** How long the page of a returning laptop takes to reach another machine. */
+  rejoinMs = TICK_MS;
+  readonly #alone = new Set<Page>();
   readonly #changedUs = new Map<string, number>();
   readonly #listeners = new Set<() => void>();
   readonly #after = giveTimersToDevices();
@@ -140,17 +143,18 @@ export class Room {
     return machine !== id && (this.away.has(id) || this.away.has(machine));
   }
 
-  /** Stands in for `HostedLink`, which knows which machines a page reaches. */
+  /** Stands in for `HostedLink`, which knows which machines a page reaches. A node can answer sooner than its machine. */
   #watchMachines(page: Page, own: string): void {
-    let reachedMs = performance.now();
+    let [reachedMs, lostMs] = [performance.now(), -Infinity];
     setInterval(() => {
-      if (PROCESSES.every((id) => id === own || this.#isBlocked(page.name, id))) return;
-      if (performance.now() - reachedMs > SILENCE_LIMIT_MS) {
-        this.#observer.onRejoin?.(page);
-        page.nodes.noteRejoin();
-      }
-      reachedMs = performance.now();
-    }, TICK_MS / 2);
+      const nowMs = performance.now();
+      if (PROCESSES.every((id) => id === own || this.#isBlocked(page.name, id))) lostMs = nowMs;
+      else reachedMs = nowMs;
+      if (nowMs - reachedMs > SILENCE_LIMIT_MS) this.#alone.add(page);
+      if (nowMs - lostMs < this.rejoinMs || !this.#alone.delete(page)) return;
+      this.#observer.onRejoin?.(page);
+      page.nodes.noteRejoin();
+    }, TICK_MS);
   }
 
   /** Undefined if no process answers. */
@@ -167,6 +171,7 @@ export class Room {
         new RemoteNodes({
           address: `ws://${first}:1`,
           token: undefined,
+          isAloneWithout: (node) => this.#alone.has(page) && node !== this.laptops.get(name),
           openSocket: (url) => this.#dial(page, url, true),
           nowUs,
           onEvents: (_, more) => void events.push(...more.filter(({ event }) => event.type === 'action')),
