@@ -2,7 +2,7 @@
 import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
 import { openPage } from '../support/browser.ts';
-import { getRun, goToPlace, openPausedPlayground, waitForStatus } from '../support/playground.ts';
+import { getRun, getStatus, goToPlace, openPausedPlayground, waitForStatus } from '../support/playground.ts';
 
 const CTRL = 2;
 const SHIFT = 8;
@@ -113,11 +113,11 @@ describe('On a Russian layout', () => {
     await page.locator('.palette-input').waitFor();
   });
 
-  it('the key at the place of the full stop steps the clock', async () => {
+  it('the full stop steps the clock', async () => {
     const { page } = await openPausedPlayground();
     const box = page.getByRole('combobox', { name: /^Command line/ });
     await box.waitFor();
-    await (await attachKeyboard(page)).press('ю', 'Period');
+    await (await attachKeyboard(page)).press('.', 'Slash');
     expect(await box.inputValue()).toBe('');
     await waitForStatus(page, 'the clock has stepped', ({ clock }) => clock.nowUs > 0);
   });
@@ -127,4 +127,17 @@ describe('On a Russian layout', () => {
     await (await attachKeyboard(page)).press('л', 'KeyK', CTRL);
     expect(await page.locator('dialog[open]').count()).toBe(1);
   });
+});
+
+it('a letter starts a write, also at the place of a US sign, and so does a Thai mark at the place of a US letter', async () => {
+  const { page } = await openPausedPlayground();
+  const keyboard = await attachKeyboard(page);
+  const box = page.getByRole('combobox', { name: /^Command line/ });
+  for (const [key, code] of Object.entries({ ю: 'Period', б: 'Comma', ת: 'Comma', ข: 'Minus', '\u0E31': 'KeyY' })) {
+    await box.fill('');
+    await box.blur();
+    await keyboard.press(key, code);
+    expect(await box.inputValue()).toBe(key);
+  }
+  expect((await getStatus(page)).clock.nowUs).toBe(0);
 });

@@ -13,9 +13,9 @@ export function useTypeToWrite(input: RefObject<HTMLInputElement | null>): void 
   useEffect(() => {
     const listen = (event: KeyboardEvent): void => {
       const key = shortcutKeyOf(event);
-      if (event.ctrlKey || event.metaKey || event.altKey || !STARTS_LINE.test(key) || isTaken(key, event.target)) {
-        return;
-      }
+      // The Russian б is a letter at the place of the comma, and a Thai vowel is a mark at the place of a letter.
+      const startsLine = STARTS_LINE.test(event.key) || STARTS_LINE.test(key);
+      if (event.ctrlKey || event.metaKey || event.altKey || !startsLine || isTaken(key, event.target)) return;
       input.current?.focus();
       // A hidden box gets no focus, and the letter remains a shortcut.
       if (document.activeElement === input.current) event.stopPropagation();
