@@ -6,9 +6,9 @@ import { shortcutKeyOf } from '../widgets/keyboard.ts';
 export function historyKeyOf(event: KeyboardEvent): 'undo' | 'redo' | undefined {
   const { ctrlKey, metaKey, shiftKey, altKey } = event;
   // AltGr counts as Ctrl and Alt, and Cmd-Y opens the browser's history.
-  if (altKey) return undefined;
+  if (altKey || !(ctrlKey || metaKey)) return undefined;
   const key = shortcutKeyOf(event).toLowerCase();
-  if (key === 'z' && (ctrlKey || metaKey)) return shiftKey ? 'redo' : 'undo';
+  if (key === 'z') return shiftKey ? 'redo' : 'undo';
   return key === 'y' && ctrlKey && !shiftKey ? 'redo' : undefined;
 }
 

@@ -141,3 +141,12 @@ it('a letter starts a write, also at the place of a US sign, and so does a Thai 
   }
   expect((await getStatus(page)).clock.nowUs).toBe(0);
 });
+
+it('a key event without a key, as autofill sends it, causes no error', async () => {
+  const { page, pageErrors } = await openPausedPlayground();
+  await page
+    .getByRole('combobox', { name: /^Command line/ })
+    .evaluate((box) => box.dispatchEvent(new Event('keydown', { bubbles: true })));
+  await getStatus(page);
+  expect(pageErrors).toEqual([]);
+});
