@@ -2,7 +2,15 @@
 import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
 import { openPage } from '../support/browser.ts';
-import { getRun, getStatus, goToPlace, openPausedPlayground, waitForStatus } from '../support/playground.ts';
+import {
+  getRun,
+  getStatus,
+  goToPlace,
+  openPausedPlayground,
+  runCommand,
+  waitForStatus,
+  writeKey,
+} from '../support/playground.ts';
 
 const CTRL = 2;
 const SHIFT = 8;
@@ -149,4 +157,14 @@ it('a key event without a key, as autofill sends it, causes no error', async () 
     .evaluate((box) => box.dispatchEvent(new Event('keydown', { bubbles: true })));
   await getStatus(page);
   expect(pageErrors).toEqual([]);
+});
+
+// With suggestions, Gboard composes plain English too, and its Enter counts as a key of an input method.
+it('the field that renames a run asks for no suggestions', async () => {
+  const { page } = await openPausedPlayground();
+  await writeKey(page, 'x', '5');
+  await runCommand(page, 'runs');
+  await page.getByRole('region', { name: 'Saved runs' }).locator('[aria-haspopup=menu]').first().click();
+  await page.getByRole('menuitem', { name: 'Rename' }).click();
+  expect(await page.getByRole('textbox', { name: /^New name of/ }).getAttribute('autocomplete')).toBe('off');
 });

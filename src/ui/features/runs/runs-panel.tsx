@@ -184,6 +184,7 @@ function RunRow({ run, isPresent, change, onDeleted, counterpart, onCompare }: R
             type="text"
             className="field-input"
             aria-label={`New name of “${name}”`}
+            autoComplete="off"
             defaultValue={name}
             ref={selectText}
             onBlur={({ target }) => rename(target.value)}
