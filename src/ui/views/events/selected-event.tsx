@@ -15,6 +15,7 @@ import { explainReason } from './explain-event.tsx';
 import { WatchAgain } from './leader-change.tsx';
 import { EventDecisionLink } from '../decision/decision-link.tsx';
 import { Translatable } from '../../widgets/translatable.tsx';
+import { useKeptFocus } from '../../widgets/use-kept-focus.ts';
 
 /** Explains the selected event. While the clock is paused it explains the last one, so that each step is explained. */
 export function SelectedEvent({ index }: { readonly index: EventIndex }) {
@@ -44,6 +45,7 @@ function Explanation({ position, isListed }: { readonly position: number; readon
   const isReal = usePlayground(({ clock }) => clock.real !== undefined);
   const origin = usePlayground((playground) => contextOf(playground).origin);
   const isReplaying = usePlayground(({ playback }) => playback?.isPlaying === true);
+  const keptFocus = useKeptFocus();
   const event = timeline.at(position);
   if (event === undefined) return null;
   const description = describeOnScreen(event, { isFile, isReal, operation: findOperation(event, timeline.view) });
@@ -52,7 +54,7 @@ function Explanation({ position, isListed }: { readonly position: number; readon
   const causing = cause === undefined ? undefined : timeline.at(cause);
   const sent = event.event.type === 'message-received' ? causing : event;
   return (
-    <div className="explained" role="status" aria-live={isReplaying ? 'off' : 'polite'}>
+    <div className="explained" role="status" aria-live={isReplaying ? 'off' : 'polite'} {...keptFocus}>
       <div className="explained-head">
         <WhatIfButton index={position} />
         <Translatable as="strong">{description.text}.</Translatable>{' '}

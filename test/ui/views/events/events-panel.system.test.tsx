@@ -53,6 +53,18 @@ describe('the events', () => {
     expect(rowTexts().at(-1)).toBe(`You kill ${leader}`);
   });
 
+  test('keep the focus in the explanation when a step replaces the focused term', async () => {
+    const drawn = await withKey(<EventsPanel />);
+    const { actions, store } = drawn.playground;
+    await act(async () => actions.rewind(store.getState().timeline.outline.actions.at(-1)?.index));
+    await drawn.frame();
+    const term = await drawn.until(() => drawn.root.querySelector<HTMLElement>('.explained .glossary-term'));
+    await act(async () => term.focus());
+    await act(async () => actions.playback.step(1));
+    await drawn.until(() => (term.isConnected ? undefined : true));
+    expect(document.activeElement?.className).toBe('explained');
+  });
+
   test('count the folded details and heartbeats, and show each with one switch', async () => {
     const drawn = await withKey(<EventsPanel />);
     const rowCount = (): number =>
