@@ -1,7 +1,7 @@
 import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { findCenter, getRun, getStatus, playUntil, waitForStatus } from '../support/playground.ts';
-import { measureScreen } from '../support/screen-checks.ts';
+import { measureScreen, settle } from '../support/screen-checks.ts';
 import { sharePlayground } from '../support/shared-playground.ts';
 
 const startOver = sharePlayground({ width: 1366, height: 650 });
@@ -175,4 +175,25 @@ it('the keyboard goes from Partition to the nodes and on to Heal, which keeps it
   await page.keyboard.press('Enter');
   await page.locator('.stage [data-node]:focus').waitFor();
   expect(await listActions(page)).toEqual(['split', 'split', 'heal']);
+});
+
+it('the rows of the menu Add stay in place when an election ends', async () => {
+  const { page } = await startOver();
+  await findButton(page, 'Add').click();
+  const menu = page.getByRole('menu');
+  const measureRows = () =>
+    menu
+      .getByRole('menuitem')
+      .evaluateAll((rows) =>
+        rows
+          .map((row) => row.getBoundingClientRect())
+          .map(({ top, left, width, height }) => [top, left, width, height]),
+      );
+  await menu.getByText('No leader.').first().waitFor();
+  await settle(page);
+  const before = await measureRows();
+  await playUntil(page, ({ leader }) => leader !== undefined, 'a node leads');
+  await menu.getByRole('menuitem', { name: 'Add a node', disabled: false }).waitFor();
+  await settle(page);
+  expect(await measureRows()).toEqual(before);
 });

@@ -18,17 +18,19 @@ import { planSplitVote, splitVote } from './split-vote.ts';
 import { useReviveAll } from './use-revive-all.ts';
 import { percent, pluralize } from '../../../core/base/text.ts';
 
-/** The menu items that change which nodes there are. */
+/** The menu items that change which nodes there are. What comes and goes with a leader is last, so that no row moves under the pointer. */
 export function MemberItems() {
   const actions = useActions();
   const store = usePlaygroundStore();
   const view = usePlayground((playground) => playground.view);
   const unsupported = usePlayground(({ clock }) => limitOf({ type: 'start-node', node: nextNode(view.world) }, clock));
   const isOwn = usePlayground(({ clock }) => hasRun(clock));
+  const items = addNodeItems(view).map((item) => ({ ...item, reason: unsupported ?? item.reason }));
+  const reasons = new Set(items.flatMap(({ reason }) => reason ?? []));
   return (
     <>
-      {addNodeItems(view).map(({ label, command, reason }) =>
-        view.world.regions !== undefined && (unsupported ?? reason) === undefined ? (
+      {items.map(({ label, command, reason }) =>
+        view.world.regions !== undefined && reason === undefined ? (
           <MenuFold key={label} label={`${label} in`}>
             <RegionItems
               world={view.world}
@@ -40,21 +42,29 @@ export function MemberItems() {
             />
           </MenuFold>
         ) : (
-          <Item
+          <DropdownMenu.Item
             key={label}
-            label={label}
-            note={unsupported ?? reason}
-            isDisabled={(unsupported ?? reason) !== undefined}
+            className="menu-item"
+            disabled={reason !== undefined}
+            aria-description={reason}
             onSelect={() => {
               addInTurn(store, actions, () =>
                 actions.change(command, (control) => control.addNode({ voter: command.voter })),
               );
             }}
-          />
+          >
+            <span className="menu-item-label">{label}</span>
+          </DropdownMenu.Item>
         ),
       )}
-      <ActionMenu groups={[leaveJointAction(view)]} onChoose={actions.act} />
       {isOwn && <Item label="Real machines and phones…" onSelect={() => actions.show('how-to-host')} />}
+      <ActionMenu groups={[leaveJointAction(view)]} onChoose={actions.act} />
+      {reasons.size > 0 && <DropdownMenu.Separator className="menu-separator" />}
+      {[...reasons].map((reason) => (
+        <p key={reason} className="menu-note passing">
+          {reason}
+        </p>
+      ))}
     </>
   );
 }
