@@ -1,5 +1,5 @@
 import { isPipelining } from '../../../core/raft/config.ts';
-import { accountOf, type Problem } from '../../account/account.ts';
+import { accountOf, isStandstill, type Problem } from '../../account/account.ts';
 import { findLeaders } from '../../account/leaders.ts';
 import { findViolation } from '../../account/violation.ts';
 import { isFlooded } from '../../../core/timeline/view/busy.ts';
@@ -74,7 +74,8 @@ export function captionOf(narrated: Narrated, unreadIndex = Infinity): CaptionTe
     const deposal = narrated.config.preVote === true ? undefined : findDeposal(now.recentFacts, caption.fact);
     return deposal === undefined ? caption : { ...caption, deposal };
   };
-  const all = listNews(isStuck ? { ...now, recentFacts: now.recentFacts.filter(isFate) } : now);
+  const isTold = (fact: Fact): boolean => isFate(fact) && !(isStandstill(problem) && isEarlierSuccess(fact, now));
+  const all = listNews(isStuck ? { ...now, recentFacts: now.recentFacts.filter(isTold) } : now);
   const unread = findUnread(all, unreadIndex);
   if (unread !== undefined) return withOffer({ ...unread, unreadIndex: unread.fact.index + 1 });
   const last = all.at(-1);
@@ -89,6 +90,14 @@ export function captionOf(narrated: Narrated, unreadIndex = Infinity): CaptionTe
     (one) => one !== undefined && one.atUs >= (news?.fact.atUs ?? 0),
   );
   return withOffer(state ?? news ?? tellCalm(now));
+}
+
+/** Returns true for a request that succeeded before the quorum was lost. Told late, it would seem to have needed none. */
+function isEarlierSuccess(fact: Fact, { view: { leadership } }: Now): boolean {
+  if (fact.type !== 'outcome' || fact.outcome.type !== 'committed' || fact.outcome.result.type !== 'ok') return false;
+  // While nodes campaign in vain, the state changes, and only the loss of the leader has a time.
+  const lostUs = leadership.state === 'no-quorum' ? leadership.sinceUs : leadership.lostUs;
+  return lostUs !== undefined && fact.atUs <= lostUs;
 }
 
 const changesOfLeader: readonly Fact['type'][] = ['step-down', 'campaign', 'split-vote', 'election', 'outage'];

@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { captionOf } from '../../../../src/play/narration/moment/caption.ts';
+import { headlineOf } from '../../../../src/play/narration/moment/headline.ts';
 import { CAPTION_HOLD_MS, type HeldCaption, holdCaption } from '../../../../src/ui/views/stage/word-pace.ts';
 import { narrateMoves } from '../../../support/narrated-moves.ts';
 import { hasCommittedNoOp, isAnswered, PacedPage } from '../../../support/paced-page.ts';
@@ -41,6 +42,29 @@ describe('A caption', () => {
     await page.type('kill 1');
     await page.play(8_000);
     expect(countSafe()).toBe(2);
+  });
+
+  it.each([
+    ['x=5', 'y=6', 'is safe'],
+    ['get x', 'get y', 'You read'],
+  ])('does not tell the waiting success of %s or %s below “No quorum”', async (first, second, success) => {
+    await page.type(`${first} on 5`);
+    await page.type(`${second} on 5`);
+    await page.playUntil(isAnswered);
+    const toldCount = page.captions.length;
+    for (const node of [1, 2, 3]) await page.type(`kill ${node}`);
+    await page.play(8_000);
+    expect(headlineOf(page.shown).title).toBe('No quorum');
+    expect(page.captions.slice(toldCount).filter(({ text }) => text.includes(success))).toEqual([]);
+  });
+
+  it('tells a stale read that succeeds without a quorum', async () => {
+    for (const node of [1, 2, 3]) await page.type(`kill ${node}`);
+    void page.cluster.get('x', { mode: 'stale', node: 'n4' });
+    await page.play(8_000);
+    expect(page.captions.map(({ text }) => text)).toContain(
+      'You read the unset key x from n4, which asked no other node.',
+    );
   });
 
   it('goes at once when the past plays', () => {
