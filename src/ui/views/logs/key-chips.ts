@@ -15,6 +15,7 @@ const FONT_PX = 13;
 const AROUND_PX = 16;
 const SPACE_PX = 7;
 const MAX_VALUE_PX = 12.5 * FONT_PX;
+const MIN_VALUE_PX = 3.5 * FONT_PX;
 const MAX_KEY_LETTERS = 16;
 const MAX_NAMED_NODES = 4;
 /** A line ends after this many keys that do not fit, so a large store costs no more than a small one. */
@@ -25,6 +26,8 @@ export interface KeyChip {
   readonly key: string;
   readonly label: string;
   readonly groups: readonly Group[];
+  /** A longer value ends in an ellipsis. */
+  readonly maxValuePx: number;
 }
 
 /** Fills lines of the given widths with the first keys that fit. Each line starts with the first key that is left, however wide. */
@@ -41,11 +44,12 @@ export function fillLines(
     for (const key of keys) {
       if (skipped === MAX_SKIPPED_KEYS) break;
       if (placed.has(key)) continue;
-      const chip = { key, label: shortenMiddle(makeVisible(key), MAX_KEY_LETTERS), groups: groupByValue(nodes, key) };
+      const label = shortenMiddle(makeVisible(key), MAX_KEY_LETTERS);
+      const chip = { key, label, groups: groupByValue(nodes, key), maxValuePx: MAX_VALUE_PX };
       const chipPx = measureChip(chip);
       if (chipPx > sparePx && line.length > 0) skipped += 1;
       else {
-        line.push(chip);
+        line.push(chipPx > sparePx ? shortenValues(chip, sparePx) : chip);
         placed.add(key);
         sparePx -= chipPx;
       }
@@ -54,12 +58,18 @@ export function fillLines(
   });
 }
 
-function measureChip({ label, groups }: KeyChip): number {
+/** Long values give way first. If that is not enough, key-list.css ends the chip in an ellipsis. */
+function shortenValues(chip: KeyChip, widthPx: number): KeyChip {
+  if (chip.maxValuePx <= MIN_VALUE_PX || measureChip(chip) <= widthPx) return chip;
+  return shortenValues({ ...chip, maxValuePx: chip.maxValuePx - FONT_PX }, widthPx);
+}
+
+function measureChip({ label, groups, maxValuePx }: KeyChip): number {
   const measureGroup = ({ value, absence, nodes }: Group): number =>
     SPACE_PX +
     (value === undefined
       ? measureWidth(absence, 'sans', FONT_PX)
-      : Math.min(MAX_VALUE_PX, measureWidth(value, 'mono', FONT_PX))) +
+      : Math.min(maxValuePx, measureWidth(value, 'mono', FONT_PX))) +
     (groups.length > 1 ? measureWidth(`${nameHolders(nodes)},`, 'sans', FONT_PX) : 0);
   return groups.reduce((sum, group) => sum + measureGroup(group), AROUND_PX + measureWidth(label, 'mono', FONT_PX));
 }

@@ -97,10 +97,10 @@ interface ChipProps {
   readonly showAll: () => void;
 }
 
-function Chip({ chip: { key, label, groups }, isChanged, showAll }: ChipProps) {
+function Chip({ chip: { key, label, groups, maxValuePx }, isChanged, showAll }: ChipProps) {
   const values = groups.map(({ value, absence, nodes }) => `${value ?? absence} on ${nodes.join(' ')}`);
   return (
-    <div className={isChanged ? 'key-row changed' : 'key-row'}>
+    <div className={isChanged ? 'key-row changed' : 'key-row'} style={{ '--max-value': maxValuePx } as CSSProperties}>
       <dt>
         <Button look="link" title={`${makeVisible(key)}: ${values.join(', ')}`} onClick={showAll}>
           {label}
