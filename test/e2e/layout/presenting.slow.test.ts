@@ -98,3 +98,13 @@ it('keeps the name of the page in line with the places, and the scrubber long en
   expect.soft(Math.abs(name.y + name.height / 2 - places.y - places.height / 2)).toBeLessThan(2);
   expect.soft((await boxOf('.clock-track > .scrubber')).width).toBeGreaterThan(100);
 });
+
+it('keeps the buttons of the clock in their row while a moment of the past is computed', async () => {
+  const { page } = await openPausedPlayground({ viewport, path: '?present' });
+  await page.evaluate(() => whitewater.advanceTo(1_000));
+  await click(page, 'PageUp');
+  await page.getByRole('button', { name: 'Back to live' }).waitFor();
+  // The page shows this bar only for as long as the computation takes.
+  await page.locator('.clock-state > span').evaluate((phrase) => phrase.after(document.createElement('progress')));
+  expect(await page.locator('.clock-bar').evaluate((bar) => bar.scrollWidth - bar.clientWidth)).toBe(0);
+});
