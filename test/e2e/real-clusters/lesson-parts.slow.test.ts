@@ -59,8 +59,6 @@ it('a phone that joins fetches at most 1.1 MB, and plays and exports after its s
   expect(failed.filter((address) => address.includes('/assets/'))).toEqual([]);
 
   await goToPlace(page, 'Lab');
-  await page
-    .getByText('The lab could not be loaded, because the machine that served this page does not answer.')
-    .waitFor();
+  await page.getByText('The lab could not be loaded from the machine that served this page.').waitFor();
   expect(pageErrors).toEqual([]);
 });
