@@ -28,14 +28,19 @@ export function createFrameScheduler(
     isRequested = true;
     requestFrame((frameMs) => {
       isRequested = false;
-      try {
-        for (const task of phases.read) if (task(frameMs)) wake();
-        for (const task of phases.draw) if (task(frameMs)) wake();
-      } catch (error) {
-        // The later tasks have not run yet.
-        wake();
-        throw error;
+      const errors: unknown[] = [];
+      for (const tasks of [phases.read, phases.draw]) {
+        for (const task of tasks) {
+          try {
+            if (task(frameMs)) wake();
+          } catch (error) {
+            errors.push(error);
+            // The task has not finished, so it gets another frame.
+            wake();
+          }
+        }
       }
+      if (errors.length > 0) throw errors[0];
     });
   };
 

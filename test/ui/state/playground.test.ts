@@ -128,6 +128,18 @@ describe('The frame scheduler', () => {
     expect(asked).toHaveLength(0);
   });
 
+  it('runs the other tasks of a frame in which one throws, and passes the error on', () => {
+    const asked: FrameRequestCallback[] = [];
+    const scheduler = createFrameScheduler((callback) => asked.push(callback));
+    const draw = vi.fn<() => boolean>(() => false);
+    scheduler.add('read', () => {
+      throw new Error('The task failed.');
+    });
+    scheduler.add('draw', draw);
+    expect(() => asked.shift()?.(16)).toThrow('The task failed.');
+    expect(draw).toHaveBeenCalledOnce();
+  });
+
   it('leaves more time to the ring if the panels take long to draw', async () => {
     vi.useFakeTimers();
     try {
