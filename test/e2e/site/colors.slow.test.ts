@@ -145,3 +145,14 @@ describe('the dark modes of browsers', () => {
     expect(await page.locator(LOCK).count()).toBe(1);
   });
 });
+
+it('a page in the dark theme prints in the ink of the light theme', async () => {
+  const { page } = await openPage({ path: 'manual/', colorScheme: 'dark' });
+  const readInk = () => page.locator('article h1').evaluate((title) => getComputedStyle(title).color);
+  await page.locator('html[data-theme=dark]').waitFor();
+  await page.emulateMedia({ media: 'print' });
+  const printed = await readInk();
+  await page.emulateMedia({ media: 'screen', colorScheme: 'light' });
+  await page.locator('html[data-theme=light]').waitFor();
+  expect(printed).toBe(await readInk());
+});
