@@ -119,6 +119,16 @@ describe('A page that does not reach all nodes', () => {
     expect(headlineOf(seen).title).toBe('No quorum');
   });
 
+  it('claims no outage from the old cuts of the nodes that it has lost, because they may have been healed', () => {
+    const run = narrateSteps('timeout 1; wait 300ms; isolate 3; wait 10ms; isolate 2; wait 3000ms', { nodes: 3 });
+    const events = run.timeline.slice().filter(({ atUs }) => atUs < LOSS_US);
+    const losses = ['n1', 'n3'].map((node) =>
+      eventOf({ type: 'crash', node, reason: 'Silent.', isUnreachable: true }, LOSS_US),
+    );
+    const { view } = narrateEvents([...events, ...losses], run.config, run.shownUs);
+    expect([view.world.cuts.size, view.leadership.state]).toEqual([6, 'unknown']);
+  });
+
   it('blames itself if it hears only its own node', () => {
     const seen = watch(play('wait 100ms'), ['n1', 'n2'], { member: 'n3' });
     expect(headlineOf(seen).detail).toBe('This device may be offline.');
