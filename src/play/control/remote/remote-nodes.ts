@@ -175,6 +175,8 @@ export class RemoteNodes {
   /** Call when the page reaches another machine after a time with only its own. */
   noteRejoin(): void {
     this.#cuts.outdateCuts();
+    // The peers of a node can show that it runs before the page reaches it.
+    for (const node of this.#connections.byNode.keys()) if (!this.isConnected(node)) this.#cuts.outdateCuts(node);
   }
 
   /** Call when the worker of this page starts its node. Returns the cuts that the node gets. */

@@ -94,6 +94,10 @@ export class LinkCuts {
     }
     if (command !== undefined) this.#follow(command);
     this.dropWishes(action, command);
+    if (action.type === 'cut') return;
+    // A wish for a cut keeps a link shown as cut only while its node is silent.
+    const isShown = ({ from, to }: DirectedLink): boolean => this.#known.world?.cuts.has(linkKey(from, to)) === true;
+    this.#recordOpenLinks((action.links ?? []).filter((link) => isShown(link) && !this.#isSilent(link.from)));
   }
 
   /** Call when the node in this page stops. It has held its cuts until now, also while the page was out of touch. */

@@ -25,6 +25,13 @@ it.each(inBatches(seeds, 10))(
   },
 );
 
+it.each([
+  ['a tab reports a link as open that a page has wished to be cut', 349],
+  ['a returning page knows that a node runs before it reaches it', 373],
+])('the cuts are right if %s', async (_, seed) => {
+  expect((await playClass(seed, {})).mistakes).toEqual([]);
+});
+
 it.skipIf(seeds.length < 40)(
   'those classes restore cuts, and keep heals for nodes that are away',
   async ({ annotate }) => {
