@@ -1,6 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { readLinkList } from '../../../src/cli/commands/check/link-list.ts';
+import { wordsOfTitle } from '../../../src/cli/commands/check/list-cells.ts';
+import { formatMarks } from '../../../src/cli/commands/check/mark-table.ts';
+import { markUnreadable } from '../../../src/learn/challenges/mark-link.ts';
 import { encodeLink } from '../../../src/play/control/run/run-link.ts';
 import { defaultRunConfig } from '../../../src/core/timeline/run/run.ts';
 
@@ -265,6 +268,44 @@ describe('The link of the task', () => {
   });
 
   it.each([
+    `Homework 3: ${task}`,
+    task,
+    `Solve this: ${task},,`,
+    `Homework 3, due on Friday,${task}`,
+    `Raft\n${task}\n`,
+  ])('can be in a title line, which changes no name (%#)', async (title) => {
+    const table = `Name,Partner,Link\nCem ${task}\nAnn,Bob,${A}\nBob,Ann,${task}`;
+    expect(await readNames(`${title}\n${table}`)).toEqual(await readNames(table));
+    const { skipped } = await readLinkList(`${title}\n${table}`);
+    expect(skipped.map(({ line }) => line)).toEqual(title.startsWith('Raft') ? [1, 2, 4] : [1, 2]);
+  });
+
+  it('is left out of the titles in notes, unless it is the whole title', async () => {
+    const [own, other] = [`Open ${task} and paste your link`, `Partner: ${task}`];
+    const { links } = await readLinkList(`Name,${own},${other}\nAnn,${A},\nBob,,${B}`);
+    expect(links.map(({ column, note }) => [column, note])).toEqual([
+      [own, 'The link is from the column “Open and paste your link”.'],
+      [other, 'The link is from the column “Partner:”.'],
+    ]);
+    expect(wordsOfTitle(task)).toBe(task);
+  });
+
+  it('is left out of the titles in the table of marks', () => {
+    const cell = { title: `Open ${task} and name your partner`, place: { index: 1, repeat: 0 }, isInName: false };
+    const rows = ['Ann', 'Bob'].map((name) => ({
+      ...markUnreadable(''),
+      source: name,
+      name,
+      cells: [{ ...cell, text: name }],
+    }));
+    expect(formatMarks(rows)).toContain('[Open and name your partner]');
+  });
+
+  it.each([
+    `Bob ${task}\nAnn ${A}`,
+    `Homework of Bob: ${task}\nHomework of Ann: ${A}`,
+    `Bob ${task}\nName\nAnn ${A}`,
+    `Bob,${task}\nName,Link\nAnn,${A}`,
     `Bob,${task}\nAnn,${A}`,
     `Bob,${task},name\nAnn,${A},ok`,
     `Bob,Student,${task}\nCem,Student,Here: ${task},email\nAnn,Auditor,${A}`,

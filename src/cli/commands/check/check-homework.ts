@@ -139,7 +139,7 @@ function noteSkipped(source: string, skipped: readonly SkippedLine[], terminal: 
   for (const { kind, line, name } of skipped) {
     const what =
       kind === 'heading'
-        ? `is read as a heading: ${clean(name)}`
+        ? `is read as a heading: ${clean(name) || 'the link of the task'}`
         : 'looks like a piece of a link whose start is missing, so it gets no row.';
     printNote(`${clean(source)}:${line} ${what}`, terminal);
   }

@@ -59,9 +59,14 @@ export function hasLink(row: ListRow): boolean {
   return row.hashes.length > 0;
 }
 
+/** Returns true if a row has a link, and each is that of a task. */
+export function hasOnlyTasks({ hashes }: ListRow): boolean {
+  return hashes.length > 0 && hashes.every((hash) => /^story=/i.test(hash));
+}
+
 /** Returns true if each link of a row is that of a task, and has other text in its cell, as in `Solve LINK and paste yours`. */
-export function onlyCitesTask({ hashes, cells }: ListRow): boolean {
-  return hashes.every((hash) => /^story=/i.test(hash)) && cells.every((cell) => removeRunLinks(cell) !== '');
+export function onlyCitesTask(row: ListRow): boolean {
+  return hasOnlyTasks(row) && row.cells.every((cell) => removeRunLinks(cell) !== '');
 }
 
 /**
@@ -94,6 +99,11 @@ export function readName(cells: readonly string[]): string {
 export function removeRunLinks(cell: string): string {
   const rest = cell.replaceAll(/[^\s<>"]+/g, (word) => (findHashes(word).length > 0 ? removeLink(word) : word));
   return rest !== cell && /^[\s<>"]*$/.test(rest) ? '' : rest.trim();
+}
+
+/** The title of a column without the task's link, which would fill a shortened title. A title that is only the link stays. */
+export function wordsOfTitle(title: string): string {
+  return removeRunLinks(title).replaceAll(/ {2,}/g, ' ') || title;
 }
 
 function removeLink(word: string): string {

@@ -1,4 +1,4 @@
-import { hasLink, type ListRow, onlyCitesTask } from './list-cells.ts';
+import { hasLink, hasOnlyTasks, type ListRow, onlyCitesTask } from './list-cells.ts';
 import { describeGroups, isColumnHeading, readColumns } from './list-columns.ts';
 import { moveNames } from './list-pairs.ts';
 
@@ -17,7 +17,8 @@ const ADVICE = 'Save the list with one student in each line, as in “Ann Lee,LI
 
 /** Finds the headings, and the name of each link. No name moves to another row in a table. */
 export function readLayout(all: readonly ListRow[]): Layout {
-  const headingAt = findColumnHeading(all);
+  const plainAt = findColumnHeading(all);
+  const headingAt = plainAt >= 0 ? plainAt : findHeadingBelowTask(all);
   const heading = all[headingAt];
   const headings = all.slice(0, headingAt + 1 || countTitles(all));
   const body = all.slice(headings.length);
@@ -41,6 +42,14 @@ function findColumnHeading(rows: readonly ListRow[]): number {
   const found = above.findIndex((row, at) => (row.cells.length > 1 || at <= titles) && isColumnHeading(row, first));
   if (found >= 0 || first === undefined) return found;
   return first.cells.length > 1 && onlyCitesTask(first) && isColumnHeading(first, second) ? above.length : -1;
+}
+
+/** A title can have the link of the task. Only a heading of several cells below it shows that no student has handed that link in. */
+function findHeadingBelowTask(rows: readonly ListRow[]): number {
+  const isTitle = (row: ListRow): boolean => hasOnlyTasks(row) && (row.cells.length === 1 || TITLE.test(row.name));
+  const others = rows.filter((row) => !isTitle(row));
+  const heading = others[findColumnHeading(others)];
+  return heading !== undefined && heading.cells.length > 1 ? rows.indexOf(heading) : -1;
 }
 
 /** `sep=` is a line of Excel. If later lines start like titles too, they can all name students, as in `Homework of Ann`. */

@@ -1,6 +1,6 @@
 // Says from which columns of a table the names and the links come.
 import { listed, oneLine } from '../../../core/base/text.ts';
-import { hasLink, type ListRow } from './list-cells.ts';
+import { hasLink, type ListRow, wordsOfTitle } from './list-cells.ts';
 import { findHashes } from './wrapped-links.ts';
 
 /** The most titles in a note, and the most characters of each. */
@@ -72,5 +72,5 @@ function describeSource(what: string, all: readonly string[]): string {
 }
 
 function quoteTitle(title: string): string {
-  return `“${oneLine(title, MAX_TITLE_LENGTH)}”`;
+  return `“${oneLine(wordsOfTitle(title), MAX_TITLE_LENGTH)}”`;
 }

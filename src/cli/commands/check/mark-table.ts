@@ -4,7 +4,7 @@ import { listed, oneLine } from '../../../core/base/text.ts';
 import type { Mark } from '../../../learn/challenges/mark-link.ts';
 import { INDENT, pad, shorten, widthOf, wrap } from '../../terminal/wrap.ts';
 import type { ListedLink } from './link-list.ts';
-import type { TitledCell } from './list-cells.ts';
+import { type TitledCell, wordsOfTitle } from './list-cells.ts';
 import { sortCells } from './mark-cells.ts';
 
 export type MarkedRow = Pick<ListedLink, 'name' | 'cells' | 'column'> & Mark & { readonly source: string };
@@ -94,7 +94,7 @@ function showText(text: string): string {
 }
 
 function showTitle(title: string): string {
-  return showText(title.replace(/:$/, ''));
+  return showText(wordsOfTitle(title).replace(/:$/, ''));
 }
 
 function formatCell({ title, text }: TitledCell): string {
