@@ -93,6 +93,19 @@ const ruleCases: Readonly<Record<string, readonly [Case, ...Case[]]>> = {
     ['full-disk', 'the disk was full', [{ type: 'full', what: 'disk' }]],
     ['full-quota', 'has reached its quota', [{ type: 'full', what: 'quota' }]],
   ],
+  changedScheme: [
+    [
+      'changed-scheme',
+      'was started with https for its peers, but the member list holds http',
+      [
+        { type: 'advertises', urls: ['https://192.0.2.1:2380'] },
+        { type: 'self', id: 'a' },
+        { type: 'peer', id: 'a', address: 'http://192.0.2.1:2380' },
+        { type: 'no-leader' },
+        { type: 'unreachable', peer: 'b', reason: 'closed' },
+      ],
+    ],
+  ],
   rejectedLinks: [unreachable('other-cluster', 'different clusters'), unreachable('tls', 'TLS handshake failed')],
   crashed: [['crash', 'was ended by a fatal error', [{ type: 'fatal' }]]],
   exited: [['crash', 'ended with an error code', ['etcd-1 exited with code 2']]],

@@ -6,12 +6,15 @@ import { type Fault, faultIn } from '../facts/fault.ts';
 import type { FactsByLine } from '../facts/read-facts.ts';
 import { keyOf, type Quote, quotesIn } from '../model/answer.ts';
 import type { Evidence, LogFile, LogLine, SystemReader } from '../model/evidence.ts';
+import type { Fact } from '../model/fact.ts';
 import { findAlarms } from '../read/logs/alarms.ts';
 import { splitByGroup } from '../read/logs/group-logs.ts';
 import { isWrittenBy } from '../systems/programs.ts';
 import { advise, situationOf } from './advise.ts';
 
 const MAX_WARNINGS = 3;
+/** A name or an address does not explain its line. */
+const NAMING_FACTS: ReadonlySet<Fact['type']> = new Set(['self', 'peer', 'knows-id', 'advertises'] as const);
 
 /** A group with a leader and a doubt comes before the healthy ones. */
 const rankOf = ({ health, leader }: GroupDiagnosis): number =>
@@ -26,11 +29,7 @@ export function answerLogs(
 ): Diagnosis {
   const isExplained = (line: LogLine): boolean => {
     const read = facts.get(line);
-    return (
-      read !== undefined &&
-      (read.message !== undefined ||
-        read.facts.some(({ type }) => type !== 'self' && type !== 'peer' && type !== 'knows-id'))
-    );
+    return read !== undefined && (read.message !== undefined || read.facts.some(({ type }) => !NAMING_FACTS.has(type)));
   };
   const alarms = logs.map((log) => ({ path: log.path, ...findAlarms(log, isExplained) }));
   // A journal also has the faults of other programs.
@@ -52,6 +51,9 @@ export function answerLogs(
       const history = histories.find((one) => one.group === group);
       const servers = readLoggedServers(own, facts, fatal, history, failures, faults);
       const situation = situationIn(group);
+      if (situation.guide.productsWithDefaultUrl?.includes(situation.setting.product ?? '') === true) {
+        for (const { peerUrls } of servers) peerUrls.forgetAdvertised();
+      }
       const diagnosed = diagnose({ system, group, servers, disks: situation.disks, hasUnexplainedWarning });
       if (diagnosed === undefined) return [];
       const { trouble, ...findings } = diagnosed;

@@ -89,6 +89,8 @@ export type Fact =
   | Of<'peer', Server>
   /** Its own names. `address` is the one that it has now, for its peers. */
   | Of<'self', Server>
+  /** The peer URLs in the settings of this start, with their schemes. The member list can hold others. */
+  | Of<'advertises', unknown, { urls: readonly string[] }>
   /** `disk` only if the line has measured the disk. `heartbeat`: as the leader, it has sent one `ms` late. */
   | Of<'slow', { ms: number }, { what: 'disk' | 'heartbeat' | 'request' | 'network' }>
   | Of<'full', unknown, { what: 'disk' | 'quota' }>

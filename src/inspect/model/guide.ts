@@ -21,6 +21,8 @@ export interface Guide {
   readonly version?: RegExp;
   /** The term of the first election, if a part of the members can found a cluster that lists all of them. */
   readonly firstTerm?: number;
+  /** The products that log a default as their advertised peer URL. */
+  readonly productsWithDefaultUrl?: readonly string[];
   /** How to ask the members for their leader and their member list. */
   readonly askMembers?: Advice;
   /** How to make servers take part that run, but are sealed. It comes before each recovery. */
@@ -31,6 +33,8 @@ export interface Guide {
   readonly lostMajority?: Advice;
   /** How to correct an address in the member list. */
   readonly changedAddress?: Advice;
+  /** The way out if members were started with another scheme than their member list holds. */
+  readonly changedScheme?: Advice;
   /** The way out if an old member is listed at the address of one that joins. */
   readonly takenAddress?: Advice;
   /** The way out if emptied members have founded the cluster again under their old IDs. */

@@ -27,6 +27,8 @@ export interface KnownMessage {
   readonly about?: Stored;
   /** It tells why there is no leader, so it is over once there is one. */
   readonly endsWithLeader?: boolean;
+  /** One side of a connection uses TLS, and the other does not. */
+  readonly isOfScheme?: boolean;
   /** It is logged once, and lasts until the message with this ID. */
   readonly lastsUntil?: string;
   /** It only ends another message, so no answer shows it. */

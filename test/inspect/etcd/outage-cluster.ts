@@ -108,13 +108,17 @@ export const listOf = (members: readonly EtcdMember[]): string =>
   members.map(({ name, peerUrl }) => `${name}=${peerUrl}`).join(',');
 
 /** Starts three members, each with every key in its database. */
-export async function startCluster(settings: Readonly<Record<string, string>>): Promise<OutageCluster> {
+export async function startCluster(
+  settings: Readonly<Record<string, string>>,
+  peerScheme = 'http',
+): Promise<OutageCluster> {
   const spare = await mkdtemp(join(tmpdir(), 'whitewater-outage-'));
   const evidence = join(spare, 'evidence');
   await mkdir(evidence);
   const port = await reservePorts(9);
   const memberAt = (at: number): EtcdMember => new EtcdMember(`m${at + 1}`, evidence, port + 3 * at);
   const members = [memberAt(0), memberAt(1), memberAt(2)] as const;
+  for (const member of members) member.peerUrl = member.peerUrl.replace('http', peerScheme);
   onTestFinished(async () => {
     await Promise.all(members.map((member) => member.kill()));
     await rm(spare, { recursive: true });

@@ -1,6 +1,8 @@
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import type { Step } from '../../../src/inspect/model/step.ts';
+import { answerOf } from '../../../src/inspect/report/describe-diagnosis.ts';
 import { describeEvidence } from '../../../src/inspect/report/describe-report.ts';
 import { eventually } from '../../support/eventually.ts';
 import {
@@ -196,4 +198,51 @@ describe.skipIf(!hasEtcd)('the advice for real etcd keeps every key', () => {
     await cluster.members[1].kill();
     expect(await moved.ask('put moved yes')).toBe('OK\n');
   });
+
+  it.for(withSetups(['https', 'http']))(
+    'after the peers have changed to $variant, with $name',
+    async ({ settings, variant }) => {
+      const known = variant === 'https' ? 'http' : 'https';
+      const cluster = await startCluster({ ...settings, ETCD_PEER_AUTO_TLS: 'true' }, known);
+      const { members } = cluster;
+      const withScheme = ({ peerUrl }: EtcdMember, scheme: string): string => peerUrl.replace(/^\w+/, scheme);
+      const restart = async (some: readonly EtcdMember[], scheme: string): Promise<void> => {
+        await Promise.all(some.map((member) => member.kill()));
+        for (const member of some) {
+          member.peerUrl = withScheme(member, scheme);
+          member.start();
+        }
+      };
+      const updateEach = async (step: Step, scheme: string): Promise<void> => {
+        for (const member of members) {
+          await member.ask('endpoint health');
+          await run(step, {
+            ...valuesFor(cluster, member),
+            ENDPOINT: member.clientUrl,
+            PEER_URL: withScheme(member, scheme),
+          });
+          await restart([member], scheme);
+          await member.put('scheme', scheme);
+        }
+      };
+      const findCause = async (): Promise<string | undefined> =>
+        answerOf(await readReport(members[0].log)).groups[0]?.cause?.id;
+      const FAILED_PROBES = /(?:(?:health check for peer|prober detected)[^\n]*(?:EOF|reset|TLS|refused).*){4}/s;
+      await restart(members, variant);
+      await members[0].logs(FAILED_PROBES);
+      expect(await findCause()).toBe('changed-scheme');
+      const steps = await inspect(members[0].log);
+      expect(steps.map(({ risk }) => risk)).toEqual(['changes', 'changes']);
+      await restart(members, known);
+      await expectEveryKey(cluster);
+      await updateEach(stepWith(steps, 'member update'), variant);
+      await expectEveryKey(cluster);
+      // The log now has all starts, and the last one repeats the old URLs before their updates.
+      await Promise.all(members.map((member) => member.kill()));
+      members[0].start();
+      await members[0].logs(FAILED_PROBES);
+      // Many restarts in a short time explain more than the refused connections.
+      expect(await findCause()).toBeOneOf(['unreachable-refused', 'killed']);
+    },
+  );
 });

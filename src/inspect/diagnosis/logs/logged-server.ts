@@ -5,6 +5,7 @@ import type { Member, Members } from '../../facts/members.ts';
 import { type Fault, faultIn, subjectOf } from '../../facts/fault.ts';
 import { fatalKindOf } from '../../read/logs/alarms.ts';
 import { addDelay, type Delays } from './delays.ts';
+import { PeerUrls } from './peer-urls.ts';
 import { Seal } from './seal.ts';
 import { ServerLifetimes } from './server-lifetimes.ts';
 import { extend, extendAt, type Series, type Spot } from './spots.ts';
@@ -97,6 +98,7 @@ export class LoggedServer {
   readonly self: Member;
   readonly lifetimes = new ServerLifetimes();
   readonly seal = new Seal();
+  readonly peerUrls = new PeerUrls();
   end: Spot;
   leadership: Leadership | undefined;
   readonly leaderships: Leadership[] = [];
@@ -199,6 +201,7 @@ export class LoggedServer {
     }
     this.lifetimes.pass(spot);
     this.seal.add(spot, facts);
+    this.peerUrls.add(spot, facts);
     if (fault !== undefined) {
       this.faults.set(fault.type, { ...extendAt(this.#faultsBySubject, subjectOf(fault), spot), fault });
     }
@@ -338,6 +341,7 @@ export class LoggedServer {
         this.stopped ??= spot;
         break;
       case 'seal':
+      case 'advertises':
       case 'is-asked':
       case 'answers-vote':
       case 'votes':

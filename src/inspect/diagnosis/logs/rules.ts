@@ -3,6 +3,7 @@ import type { NetworkReason } from '../../model/fact.ts';
 import type { KnownMessage } from '../../model/known-message.ts';
 import { addressOf, type Member, nameOf, namesOf } from '../../facts/members.ts';
 import { all, duration, type Phrase, say, times, wordsOf } from '../../model/phrase.ts';
+import { changedScheme } from './changed-scheme.ts';
 import { endedBy } from './crashes.ts';
 import { detailOf, unexplainedFaults } from './faults.ts';
 import { weighByDuration } from './message-weights.ts';
@@ -30,6 +31,7 @@ export const rules: Readonly<Record<string, Rule>> = {
   foundedAgain,
   loopbackAddresses,
   noRoom,
+  changedScheme,
   rejectedLinks: brokenLinks('other-cluster', 'tls'),
   crashed: endedBy('panic', 'assertion', 'signal', 'exception', 'fatal'),
   exited,

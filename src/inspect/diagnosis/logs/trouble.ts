@@ -13,7 +13,8 @@ export interface Trouble extends Finding<Phrase> {
   /** Steps of the system, which follow those of the rule. */
   readonly advice?: Advice | undefined;
   /** The part of the system's guide that follows. */
-  readonly wayOut?: 'askMembers' | 'lostPeer' | 'changedAddress' | 'takenAddress' | 'foundedAgain' | undefined;
+  readonly wayOut?:
+    'askMembers' | 'lostPeer' | 'changedAddress' | 'changedScheme' | 'takenAddress' | 'foundedAgain' | undefined;
   /** The member that the way out removes. */
   readonly target?: Phrase;
   readonly avoid?: Phrase | undefined;

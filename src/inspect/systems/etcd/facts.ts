@@ -211,7 +211,7 @@ export const etcdFacts: readonly FactPattern[] = [
     const peer = findIn(text, /removed member ([\da-f]+) from cluster|"removed-remote-peer-id": ?"([\da-f]+)"/);
     return peer === undefined ? undefined : { type: 'removes', peer };
   }),
-  // The advertised peer URL is left out: a member with data ignores it, and k3s then logs the default.
+  // The advertised peer URL is not its address: a member with data ignores it, and k3s then logs the default.
   fromServer(
     ['starting an etcd server', 'embed: name = ', 'etcdserver: name = ', 'local-member-attributes', 'published {Name:'],
     (text) => {
@@ -219,6 +219,13 @@ export const etcdFacts: readonly FactPattern[] = [
       return name === undefined || name === 'default' ? undefined : { type: 'self', name };
     },
   ),
+  {
+    words: ['starting an etcd server', 'initial advertise peer URLs = '],
+    read: (text) => {
+      const urls = findIn(text, /"initial-advertise-peer-urls": ?\[([^\]]*(?:\]:[^\]]*)*)\]|peer URLs = (\S+)/);
+      return urls === undefined ? [] : [{ type: 'advertises', urls: urls.match(/https?:\/\/[^\s",]+/g) ?? [] }];
+    },
+  },
   {
     words: ['starting an etcd server', 'initial cluster = '],
     read: (text) => {

@@ -598,6 +598,7 @@ export const etcdMessages: readonly KnownMessage[] = [
         'Compare http and https in the endpoints of clients and in etcdctl member list. Only etcdctl member update changes a listed peer URL.',
       ),
     ],
+    isOfScheme: true,
     weight: 'symptom',
   },
 

@@ -3,6 +3,7 @@ import { change } from '../../../model/step.ts';
 import {
   askLeader,
   changedAddress,
+  changedScheme,
   listMembers,
   lostPeer,
   rebuild,
@@ -23,6 +24,7 @@ export const etcdGuide: Guide = {
     swarm: /\bmodule=(?:node\/)?raft\b|\/docker\/swarm\/|\bswarmkit\b|\braft_id=/,
   },
   version: /etcd(?: Version: |-version": ?")(\d+)\.(\d+)/,
+  productsWithDefaultUrl: ['rke2', 'k3s', 'k3s-or-rke2'],
   askMembers: (setting) => [askLeader(setting), listMembers(setting)],
   lostPeer,
   lostMajority: (setting) => [
@@ -32,6 +34,7 @@ export const etcdGuide: Guide = {
     rebuild(setting),
   ],
   changedAddress,
+  changedScheme,
   takenAddress: (setting) => [removeMember(setting, 'Remove the old member, then let the new one join.')],
   foundedAgain: recoverOldData,
   damagedData: replaceOrRebuild,

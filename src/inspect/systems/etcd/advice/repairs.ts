@@ -1,6 +1,6 @@
 // Repairs of the members of a cluster.
 import type { Setting } from '../../../model/guide.ts';
-import { askFor, change, type Destruction, type Step } from '../../../model/step.ts';
+import { askFor, change, look, type Destruction, type Step } from '../../../model/step.ts';
 import { proceduresOf } from './procedures.ts';
 import { etcdctl, etcdutlOf, isBefore3x, isRancher, manualOf, toolNoteOf } from './tools.ts';
 
@@ -134,6 +134,29 @@ export function changedAddress(setting: Setting): readonly Step[] {
       setting,
       'If the only member or a majority has lost its address for good, rebuild the cluster from the newest intact member.',
     ),
+  ];
+}
+
+export function changedScheme(setting: Setting): readonly Step[] {
+  if (isManaged(setting)) {
+    return [
+      look(
+        'The product sets the peer URLs itself. Look for a setting that overrides them, and for a proxy between the members.',
+      ),
+    ];
+  }
+  return [
+    change(
+      'Start each member on its own data, with the scheme that the member list holds for it in --listen-peer-urls and --initial-advertise-peer-urls. The last line “added member” or “updated member” for its ID has that URL. Give all members their flags for peer TLS, because they need them to call an https URL.',
+    ),
+    {
+      ...change(
+        'When the cluster has a leader, change the scheme of one member at a time: set its new PEER_URL for its MEMBER_ID, and restart it with that URL in both flags. Wait until it is healthy before you change the next. ENDPOINT is the client URL of a member that has a leader.',
+        etcdctl(setting, 'member list -w table'),
+        etcdctl(setting, 'member update MEMBER_ID --peer-urls=PEER_URL'),
+      ),
+      manual: manualOf(setting, 'runtime-configuration'),
+    },
   ];
 }
 
