@@ -60,7 +60,8 @@ describe.each(Object.entries(formats))('a log of etcd in %s', (_, { advertise, l
     ['in a call from a peer', [...outage(REFUSED, 'EOF'), reject]],
   ])('shows a change of the scheme %s, and gets steps that destroy nothing', (_name, lines) => {
     const { cause, steps = [] } = answer(lines) ?? {};
-    expect([cause?.id, steps.map(({ risk }) => risk)]).toEqual(['changed-scheme', ['changes', 'changes']]);
+    const risks = steps.map(({ risk }) => risk).filter((risk) => risk !== 'looks');
+    expect([cause?.id, risks]).toEqual(['changed-scheme', ['changes', 'changes']]);
   });
 
   it.each([
@@ -75,6 +76,11 @@ describe.each(Object.entries(formats))('a log of etcd in %s', (_, { advertise, l
     ],
     ['the port differs too', [...start(`${HTTPS}1`, HTTP), ...outage('EOF')]],
     ['the member has a leader', [...start(HTTPS, HTTP), leader, fail('EOF'), reject]],
+    [
+      'a client uses the wrong scheme while certificates are refused',
+      [...outage('remote error: tls: bad certificate'), reject],
+    ],
+    ['a client uses the wrong scheme while its own URLs agree', [...start(HTTPS, HTTPS), ...outage('EOF'), reject]],
     ['a client uses the wrong scheme while the peers are down', [...outage('EOF', REFUSED), reject]],
   ])('does not blame the scheme if %s', (_name, lines) => {
     expect(answer(lines)?.cause?.id).toMatch(/^unreachable-/);

@@ -7,8 +7,6 @@ interface LoggedUrl {
   readonly spot: Spot;
 }
 
-export const schemeOf = (url: string): string => url.slice(0, url.indexOf(':'));
-
 /**
  * Follows the peer URL that a server advertises, and those in its member list. Each start logs the advertised one first. It then replays
  * the changes of the list, so only the last URL of a member counts.
@@ -38,14 +36,12 @@ export class PeerUrls {
     this.#advertised = undefined;
   }
 
-  /** Returns the server's own two URLs of its last start, if they differ in nothing but the scheme. */
-  findOtherScheme(): { readonly advertised: LoggedUrl; readonly listed: LoggedUrl } | undefined {
+  /** Returns the server's own two URLs of its last start, if they have the same host and port. */
+  findOwn(): { readonly advertised: LoggedUrl; readonly listed: LoggedUrl } | undefined {
     const listed = this.#listed.get(this.#id);
     if (listed === undefined || this.#advertised === undefined) return undefined;
     const { urls, spot } = this.#advertised;
     const url = urls.find((one) => bareAddress(one) === bareAddress(listed.url));
-    return url === undefined || schemeOf(url) === schemeOf(listed.url)
-      ? undefined
-      : { advertised: { url, spot }, listed };
+    return url === undefined ? undefined : { advertised: { url, spot }, listed };
   }
 }

@@ -147,11 +147,11 @@ export function changedScheme(setting: Setting): readonly Step[] {
   }
   return [
     change(
-      'Start each member on its own data, with the scheme that the member list holds for it in --listen-peer-urls and --initial-advertise-peer-urls. The last line “added member” or “updated member” for its ID has that URL. Give all members their flags for peer TLS, because they need them to call an https URL.',
+      'Start each member on its own data. In --listen-peer-urls and --initial-advertise-peer-urls, use the scheme that the member list holds for it. The last line “added member” or “updated member” for its ID has that URL. Give all members their flags for peer TLS, because they need them to call an https URL.',
     ),
     {
       ...change(
-        'When the cluster has a leader, change the scheme of one member at a time: set its new PEER_URL for its MEMBER_ID, and restart it with that URL in both flags. Wait until it is healthy before you change the next. ENDPOINT is the client URL of a member that has a leader.',
+        'When the cluster has a leader, change the scheme of one member at a time: set its new PEER_URL for its MEMBER_ID, and restart it with that URL in those two flags. Wait until it is healthy before you change the next. ENDPOINT is the client URL of a member that has a leader.',
         etcdctl(setting, 'member list -w table'),
         etcdctl(setting, 'member update MEMBER_ID --peer-urls=PEER_URL'),
       ),
