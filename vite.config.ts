@@ -7,7 +7,7 @@ import { keepByteOrderMarks } from './scripts/build/byte-order-mark.mjs';
 import { indexLast } from './scripts/build/index-last.ts';
 import { addWorkerLicenses, completeLicenses } from './scripts/build/licenses.mjs';
 import { linkPreview } from './scripts/build/link-preview.mjs';
-import { findPathObstacle } from './scripts/build/obstacles.mjs';
+import { exitOnPathObstacle } from './scripts/build/obstacles.mjs';
 import { manualPages } from './scripts/manual/plugin.ts';
 import { partsLists } from './scripts/build/parts-lists.ts';
 import { styleSheets } from './scripts/build/style-sheets.ts';
@@ -205,11 +205,7 @@ function licenseTexts(): Plugin {
 }
 
 // For `npm run build` and `npm pack`, which start Vite directly.
-const obstacle = findPathObstacle();
-if (obstacle !== undefined) {
-  console.error(obstacle);
-  process.exit(1);
-}
+exitOnPathObstacle();
 
 export default defineConfig({
   // Relative addresses: the site works from any folder of any server.

@@ -13,6 +13,13 @@ export function findPathObstacle() {
   return `Whitewater cannot be built in ${root}, because Vite fails on the "${character}" in that path: rename or move the folder.`;
 }
 
+export function exitOnPathObstacle() {
+  const obstacle = findPathObstacle();
+  if (obstacle === undefined) return;
+  console.error(obstacle);
+  process.exit(1);
+}
+
 /**
  * Call only before a due build, because this starts a process. After a failure it is too late: Vite empties `dist` before it loads
  * Lightning CSS.

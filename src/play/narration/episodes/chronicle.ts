@@ -189,8 +189,9 @@ export class ChronicleWriter {
       case 'action': {
         if (event.action.type === 'request') return;
         const { action, command, openReason } = event;
-        if (openReason === undefined)
+        if (openReason === undefined) {
           this.#noteAction(row, { ...noted, action, before: row.before, ...(command && { command }) });
+        }
         this.#followWorld(row.after, noted);
         return;
       }
