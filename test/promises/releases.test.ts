@@ -8,10 +8,11 @@ import { findGuest, HOST_ID } from '../../src/adapter/protocol/hosted/roster.ts'
 import { NodeDisk } from '../../src/adapter/server/disk/node-disk.ts';
 import { readDiskOwner, readRecords } from '../../src/adapter/server/disk/offline-disk.ts';
 import { PEER_DISKS, PeerDisks } from '../../src/adapter/server/node/peer-disks.ts';
+import { readTimeline } from '../../src/core/check/traces/timeline-reader.ts';
 import { encodeHardState, HARD_STATE_KEY } from '../../src/core/storage/codec.ts';
 import { decodeStory } from '../../src/play/control/run/run-link.ts';
 import { readVersions } from '../../src/ui/features/build/earlier-versions.ts';
-import { KNOWN_FILES, listMachineFolders, listReleasesWith, releases } from './releases.ts';
+import { KNOWN_FILES, listMachineFolders, listReleasesWith, Release, releases } from './releases.ts';
 import { stubStorage } from './stub-storage.ts';
 
 // These tests read the files without starting a node. folders.system.test.ts starts nodes on them.
@@ -106,3 +107,8 @@ it.each(listReleasesWith('moves-storage.json'))(
     expect(readVersions('own').map(({ code }) => code)).toEqual(release.expected.earlierCode);
   },
 );
+
+it('the timeline of 1.1.1 keeps the reason for which its links were found open', () => {
+  const read = readTimeline(new Release('1.1.1').read('timeline.ndjson.gz'));
+  expect(JSON.stringify(read).match(/"openReason":"restart"/g)).toHaveLength(3);
+});
