@@ -91,6 +91,10 @@ const lines: readonly (readonly [string, ...Fact[]])[] = [
     { type: 'members', list: [{ id: 'a1' }, { id: 'fffffffffffffffe' }, { id: peer, isVoter: false }] },
   ],
   [
+    'embed: initial advertise peer URLs = https://192.0.2.1:2380,http://[2001:db8::1]:2380',
+    { type: 'advertises', urls: ['https://192.0.2.1:2380', 'http://[2001:db8::1]:2380'] },
+  ],
+  [
     'etcdserver: initial cluster = oak=http://192.0.2.1:2380,elm=http://192.0.2.2:2380',
     { type: 'peer', name: 'oak', address: 'http://192.0.2.1:2380' },
     { type: 'peer', name: 'elm', address: 'http://192.0.2.2:2380' },
