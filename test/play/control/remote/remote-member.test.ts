@@ -10,7 +10,7 @@ const nodes = {
   join: () => undefined,
   part: () => undefined,
   tell: () => undefined,
-  planOwnCuts: () => [],
+  handleOwnStart: () => [],
   world: undefined,
 } as unknown as RemoteNodes;
 
