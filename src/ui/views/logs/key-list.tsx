@@ -1,4 +1,4 @@
-import { type CSSProperties, useRef } from 'react';
+import { type CSSProperties, Fragment, useRef } from 'react';
 import { pluralize } from '../../../core/base/text.ts';
 import { isBusy } from '../../../core/timeline/view/busy.ts';
 import { Button } from '../../widgets/button.tsx';
@@ -108,10 +108,13 @@ function Chip({ chip: { key, label, groups, maxValuePx }, isChanged, showAll }: 
       </dt>
       {groups.map(({ value, nodes, state, absence }, place) => (
         // oxlint-disable-next-line react/no-array-index-key -- A place keeps its element.
-        <dd key={place} className={`key-group ${state}`}>
-          {value === undefined ? <em>{absence}</em> : <samp>{value}</samp>}
-          {groups.length > 1 && <span>{nameHolders(nodes)}</span>}
-        </dd>
+        <Fragment key={place}>
+          {' '}
+          <dd className={`key-group ${state}`}>
+            {value === undefined ? <em>{absence}</em> : <samp>{value}</samp>}
+            {groups.length > 1 && <span>{nameHolders(nodes)}</span>}
+          </dd>
+        </Fragment>
       ))}
     </div>
   );

@@ -14,7 +14,7 @@ test('the keys that changed last come first, also in the table by node, and a wr
   void drawn.control.delete('gone');
   void drawn.control.cas('a', 'other', '9');
   await drawn.playTo(3_200);
-  expect(texts(drawn.root.querySelectorAll('.key-row'))).toEqual(['b3', 'z1', 'a0', 'x5']);
+  expect(texts(drawn.root.querySelectorAll('.key-row'))).toEqual(['b 3', 'z 1', 'a 0', 'x 5']);
   expect(drawn.text('.key-foot button')).toBe('All 4 keys');
   await drawn.click(drawn.root.querySelector('.key-foot button'));
   expect(texts(drawn.root.querySelectorAll('.state-row'))).toEqual(['b33333', 'z11111', 'a00000', 'x55555']);
