@@ -6,22 +6,24 @@ import { parseArgs } from 'node:util';
 import { serveLocalhost } from '../src/cli/page/serve-localhost.mjs';
 import { buildSite } from './build/build-site.mjs';
 import { checkSite } from './build/check-site.mjs';
-import { installMissing } from './install/install.mjs';
+import { canLoad } from './install/can-load.mjs';
+import { install, installMissing } from './install/install.mjs';
 import { isWritable } from './install/writable.mjs';
 import { onStop } from './programs/stop.mjs';
 import { root } from './root.mjs';
 
-/** The server needs a site and two packages. */
-function canServe() {
-  return ['dist/index.html', 'node_modules/compression', 'node_modules/sirv'].every((path) => existsSync(root + path));
+const serverPackages = ['compression', 'sirv'];
+
+async function canServe() {
+  return existsSync(`${root}dist/index.html`) && (await canLoad(serverPackages));
 }
 
 /**
  * @param {string} problem why the site cannot be built now
- * @returns {string | undefined} the problem, if there is no earlier site to serve
+ * @returns {Promise<string | undefined>} the problem, if there is no earlier site to serve
  */
-function keepEarlierSite(problem) {
-  if (!canServe()) return problem;
+async function keepEarlierSite(problem) {
+  if (!(await canServe())) return problem;
   console.log(`${problem} Until then the site is served as it was built.`);
   return undefined;
 }
@@ -32,12 +34,14 @@ function keepEarlierSite(problem) {
  * @returns {Promise<string | undefined>} why there is no site
  */
 async function refreshSite() {
-  if (canServe() && (await checkSite()) === 'fresh') return undefined;
-  if (canServe() && !isWritable()) {
+  const [hasServer, site] = await Promise.all([canLoad(serverPackages), checkSite()]);
+  if (hasServer && site === 'fresh') return undefined;
+  if (hasServer && site === 'stale' && !isWritable()) {
     console.log(`This user cannot write to ${root}, so the site is served as it was built.`);
     return undefined;
   }
-  const missing = await installMissing('product');
+  // After a power failure, npm's list can name packages whose files are empty.
+  const missing = await (hasServer ? installMissing('product') : install('product'));
   if (missing !== undefined) return keepEarlierSite(missing);
   // An installation of all packages builds a missing site.
   if ((await checkSite()) === 'fresh') return undefined;

@@ -26,6 +26,12 @@ const otherInstallers = [
   { name: 'Yarn', file: '.yarn-integrity' },
 ];
 
+/** An installer writes its file after the packages. `npm ci` deletes all these files before the first file of a package. */
+export function hasInstallerFinished() {
+  const files = ['.package-lock.json', ...otherInstallers.map(({ file }) => file)];
+  return files.some((file) => existsSync(`${root}node_modules/${file}`));
+}
+
 /** @typedef {'all' | 'product'} Packages `product` leaves out the tools of tests and checks. */
 
 /**
@@ -47,7 +53,9 @@ async function isInstalled(packages) {
       path === '' ||
       optional === true ||
       (packages === 'product' && !direct.has(path) && present.packages[path] === undefined) ||
-      (present.packages[path]?.version === version && present.packages[path]?.integrity === integrity),
+      (present.packages[path]?.version === version &&
+        present.packages[path]?.integrity === integrity &&
+        existsSync(`${root}${path}/package.json`)),
   );
 }
 
@@ -66,7 +74,16 @@ export async function ensureInstalled() {
  * @returns {Promise<string | undefined>} why that is impossible
  */
 export async function installMissing(packages) {
-  if (await isInstalled(packages)) return undefined;
+  return (await isInstalled(packages)) ? undefined : install(packages);
+}
+
+/**
+ * Installs the packages, and replaces those that are there.
+ *
+ * @param {Packages} packages
+ * @returns {Promise<string | undefined>} why that is impossible
+ */
+export async function install(packages) {
   if (!isWritable()) {
     return `Packages are missing, and this user cannot write to ${root}. Run npm ci there as its owner.`;
   }

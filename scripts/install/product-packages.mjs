@@ -23,6 +23,22 @@ const tools = [
   'vitest',
 ];
 
+/** The modules of other packages that the built command imports. */
+export const commandModules = [
+  '@noble/hashes/hmac.js',
+  '@noble/hashes/legacy.js',
+  '@noble/hashes/sha2.js',
+  '@noble/hashes/utils.js',
+  'classic-level',
+  'fastify',
+  'negotiator',
+  'pino',
+  'prom-client',
+  'valibot',
+  'ws',
+  'yaml',
+];
+
 /** @param {string} name of a package */
 export function isTool(name) {
   return tools.some((tool) => (tool.endsWith('/') ? name.startsWith(tool) : name === tool));

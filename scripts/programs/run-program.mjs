@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { root } from '../root.mjs';
-import { onStop } from './stop.mjs';
+import { isStopping, onStop, StoppedError } from './stop.mjs';
 
 /** @type {Map<import('node:child_process').ChildProcess, NodeJS.Signals>} each with the signal that stops it */
 const running = new Map();
@@ -21,6 +21,7 @@ const plainEnv = { NO_COLOR: '1', FORCE_COLOR: undefined };
 
 /**
  * Runs a program without input and waits until it exits. The default folder is the root of the repository.
+ * Rejects with a StoppedError if this process is stopping, because a program that Ctrl-C has ended has not failed.
  *
  * @param {string} command
  * @param {readonly string[]} args
@@ -30,7 +31,7 @@ const plainEnv = { NO_COLOR: '1', FORCE_COLOR: undefined };
  */
 export function runProgram(command, args, options = {}) {
   const { capture = false, cwd = root, env = process.env, shell = false, stopSignal = 'SIGTERM' } = options;
-  return new Promise((resolve) => {
+  return new Promise((resolve, reject) => {
     const child = spawn(command, args, {
       cwd,
       env: capture || !process.stdout.isTTY ? { ...env, ...plainEnv } : env,
@@ -46,7 +47,8 @@ export function runProgram(command, args, options = {}) {
     child.stderr?.setEncoding('utf8').on('data', collect);
     const end = (/** @type {boolean} */ ok) => {
       running.delete(child);
-      resolve({ ok, output });
+      if (isStopping()) reject(new StoppedError());
+      else resolve({ ok, output });
     };
     child.on('error', (error) => {
       output += `${command} could not be started: ${error.message}\n`;

@@ -19,10 +19,16 @@ export function isStopping() {
   return stopping;
 }
 
+/** Unwinds the work that a stop has interrupted, so that it cleans up and reports no failure. */
+export class StoppedError extends Error {}
+
 /** @param {number} code */
 async function stop(code) {
   if (stopping) return;
   stopping = true;
+  process.on('uncaughtException', (error) => {
+    if (!(error instanceof StoppedError)) throw error;
+  });
   setTimeout(() => process.exit(code), timeoutMs);
   await Promise.allSettled([...callbacks].map((callback) => callback()));
   process.exit(code);

@@ -23,3 +23,7 @@ it('no package that users install asks for a newer Node.js than version 20', () 
   const tooNew = installed.filter(([, { engines }]) => Math.min(...listFirstMajors(engines?.node ?? '*')) > 20);
   expect(tooNew.map(([path]) => path)).toEqual([]);
 });
+
+it('`engines` has the versions that scripts/build/obstacles.mjs advises', () => {
+  expect(readJson('package.json')).toHaveProperty('engines.node', '^20.19.0 || >=22.12.0');
+});

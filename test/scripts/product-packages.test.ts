@@ -1,7 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { isTool } from '../../scripts/install/product-packages.mjs';
+import { canLoad } from '../../scripts/install/can-load.mjs';
+import { commandModules, isTool } from '../../scripts/install/product-packages.mjs';
 import { root } from '../../scripts/root.mjs';
 
 it('the site, the command and their builds import no package that the first npm start leaves out', () => {
@@ -19,4 +20,13 @@ it('the site, the command and their builds import no package that the first npm 
   }
   expect([...packages]).toEqual(expect.arrayContaining(['react', 'markdown-it', 'typescript']));
   expect([...packages].filter(isTool)).toEqual([]);
+});
+
+it('the modules that show whether the command can run belong to each of its dependencies, and load', async () => {
+  const manifest = JSON.parse(readFileSync(`${root}package.json`, 'utf8')) as Record<string, object>;
+  const dependencies = Object.keys({ ...manifest['dependencies'], ...manifest['optionalDependencies'] });
+  const untried = dependencies.filter((name) => !commandModules.some((one) => `${one}/`.startsWith(`${name}/`)));
+  // The command never loads it: see "The package" in CONTRIBUTING.md.
+  expect(untried).toEqual(['light-my-request']);
+  expect(await canLoad(commandModules)).toBe(true);
 });

@@ -1,89 +1,26 @@
-import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { cp, mkdir, mkdtemp, realpath, rename, rm, utimes, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { dirname, join, sep } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join, sep } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { describe, expect, it } from 'vitest';
 import { eventually } from '../support/eventually.ts';
 import { reservePorts } from '../support/free-ports.ts';
 import { holdPort, localAddresses, localHosts } from '../support/localhost.ts';
-import { isPosix, linkFolder } from '../support/platform.ts';
+import { isPosix } from '../support/platform.ts';
+import {
+  checkout,
+  folder,
+  installBundler,
+  linkServerPackages,
+  offline,
+  renameCheckout,
+  start,
+  useCheckout,
+  writeFiles,
+  writeStaleSite,
+} from './small-checkout.ts';
 
-const root = fileURLToPath(new URL('../../', import.meta.url));
-
-// npm gives up on one package sooner than on hundreds. No cache has this version.
-const manifest = { type: 'module', devDependencies: { sirv: '0.0.0-missing' } };
-const packages = { '': manifest, 'node_modules/sirv': { version: '0.0.0-missing', dev: true } };
-const lock = JSON.stringify({ lockfileVersion: 3, packages });
-
-let folder = '';
-/** A checkout without packages, on a machine without a network. */
-let checkout = '';
-beforeEach(async () => {
-  folder = await realpath(await mkdtemp(join(tmpdir(), 'whitewater-start-')));
-  checkout = join(folder, 'clone');
-  for (const path of ['bin', 'scripts', 'src/cli/page/serve-localhost.mjs']) {
-    await cp(join(root, path), join(checkout, path), { recursive: true });
-  }
-  await writeFiles({ 'package.json': JSON.stringify(manifest), 'package-lock.json': lock });
-});
-afterEach(() => rm(folder, { recursive: true, maxRetries: 5 }));
-
-async function writeFiles(files: Readonly<Record<string, string>>): Promise<void> {
-  for (const [path, text] of Object.entries(files)) {
-    await mkdir(dirname(join(checkout, path)), { recursive: true });
-    await writeFile(join(checkout, path), text);
-  }
-}
-
-async function linkServerPackages(): Promise<void> {
-  await mkdir(join(checkout, 'node_modules'));
-  for (const name of ['compression', 'sirv']) {
-    await linkFolder(join(root, 'node_modules', name), join(checkout, 'node_modules', name));
-  }
-}
-
-/** Installs stand-ins for the bundler: the module that Vite loads, and its program. */
-async function installBundler(module: string, program = ''): Promise<void> {
-  await linkServerPackages();
-  await writeFiles({
-    'node_modules/.package-lock.json': lock,
-    'node_modules/lightningcss/index.js': '',
-    'node_modules/vite/index.js': module,
-    'node_modules/vite/bin/vite.js': program,
-  });
-}
-
-async function writeStaleSite(): Promise<void> {
-  await writeFiles({ 'dist/index.html': 'built earlier' });
-  await utimes(join(checkout, 'dist/index.html'), 1, 1);
-}
-
-async function start(args: readonly string[] = [], settings: NodeJS.ProcessEnv = {}, script = 'scripts/start.mjs') {
-  const port = await reservePorts(1);
-  const env = {
-    ...process.env,
-    PORT: String(port),
-    npm_config_registry: 'http://127.0.0.1:1',
-    npm_config_fetch_retries: '0',
-    ...settings,
-  };
-  let output = '';
-  const child = execFile(process.execPath, [script, ...args], { cwd: checkout, env });
-  const collect = (text: string): void => {
-    output += text;
-  };
-  child.stdout?.on('data', collect);
-  child.stderr?.on('data', collect);
-  const ended = new Promise((resolve) => child.on('close', (code) => resolve({ code, output })));
-  const stop = async (): Promise<void> => {
-    child.kill('SIGINT');
-    await ended;
-  };
-  onTestFinished(stop);
-  return { port, output: () => output, stop, ended };
-}
+useCheckout();
 
 async function expectEarlierSite({ port, output }: Awaited<ReturnType<typeof start>>, obstacle: string): Promise<void> {
   await expect
@@ -126,8 +63,6 @@ describe('the port of npm start', () => {
 });
 
 describe('a start by another installer', () => {
-  const offline = 'Packages are missing, and npm cannot reach its registry. Connect to the network, and try again.\n';
-
   it.each(['pnpm.cjs', 'yarn.js'])('runs npm, and not %s', async (name) => {
     await writeFiles({ [name]: "console.log('Unknown options'); process.exit(1);" });
     const { ended } = await start([], { npm_execpath: join(checkout, name) });
@@ -155,8 +90,7 @@ describe('a start by another installer', () => {
 
 describe('a due build that cannot work', () => {
   const moveToBadPath = async (): Promise<string> => {
-    await rename(checkout, join(folder, 'Lab #3'));
-    checkout = join(folder, 'Lab #3');
+    await renameCheckout('Lab #3');
     return `Whitewater cannot be built in ${checkout}${sep}, because Vite fails on the "#" in that path: rename or move the folder.`;
   };
   const installForeignBundler = async (): Promise<string> => {
@@ -177,6 +111,22 @@ describe('a due build that cannot work', () => {
   ])('advises npm ci in %s if the bundler does not load', async (script, code) => {
     const sentence = await installForeignBundler();
     expect(await (await start([], {}, script)).ended).toEqual({ code, output: `${sentence}\n` });
+  });
+
+  it.each([
+    ['20.19.0', true],
+    ['21.7.3', false],
+    ['22.11.0', false],
+    ['22.12.0', true],
+    ['23.0.0', true],
+  ])('blames Node.js %s for that only outside of `engines`', async (version, isSupported) => {
+    const otherSystem = await installForeignBundler();
+    const otherNode = `Whitewater cannot be built, because its bundler does not load on Node.js ${version}: install Node.js 20.19 or a later 20.x, or 22.12 or newer, and then run npm ci in ${checkout}${sep}.`;
+    await writeFiles({ 'version.mjs': `Object.defineProperty(process.versions, 'node', { value: '${version}' });` });
+    const { ended } = await start([], {
+      NODE_OPTIONS: `--import=${pathToFileURL(join(checkout, 'version.mjs')).href}`,
+    });
+    expect(await ended).toEqual({ code: 1, output: `${isSupported ? otherSystem : otherNode}\n` });
   });
 
   it('leaves the earlier site served in a path with #', async () => {

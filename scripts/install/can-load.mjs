@@ -1,0 +1,19 @@
+import { runProgram } from '../programs/run-program.mjs';
+
+// A killed npm also leaves empty files. CommonJS loads them without an error, and the package then fails at its first use.
+const probe = `import { statSync } from 'node:fs';
+import { createRequire } from 'node:module';
+for (const name of process.argv.slice(1)) await import(name);
+const files = Object.keys(createRequire(import.meta.url).cache);
+process.exit(files.some((file) => statSync(file).size === 0) ? 1 : 0);`;
+
+/**
+ * Returns whether these modules of installed packages load. Their folders prove nothing, because npm makes all folders before it fills
+ * them. Another process tries it, because Node.js remembers a failed import, and would repeat the error after an installation.
+ *
+ * @param {readonly string[]} names
+ * @returns {Promise<boolean>}
+ */
+export async function canLoad(names) {
+  return (await runProgram(process.execPath, ['--input-type=module', '--eval', probe, ...names], { capture: true })).ok;
+}

@@ -1,0 +1,99 @@
+// A checkout with the real scripts, and with stand-ins for the sources and the packages.
+import { execFile } from 'node:child_process';
+import { cp, mkdir, mkdtemp, realpath, rename, rm, utimes, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterEach, beforeEach, onTestFinished } from 'vitest';
+import { root } from '../../scripts/root.mjs';
+import { reservePorts } from '../support/free-ports.ts';
+import { linkFolder } from '../support/platform.ts';
+
+export const offline =
+  'Packages are missing, and npm cannot reach its registry. Connect to the network, and try again.\n';
+
+// npm gives up on one package sooner than on hundreds. No cache has this version.
+const manifest = { type: 'module', devDependencies: { sirv: '0.0.0-missing' } };
+const packages = { '': manifest, 'node_modules/sirv': { version: '0.0.0-missing', dev: true } };
+export const lock = JSON.stringify({ lockfileVersion: 3, packages });
+
+export let folder = '';
+/** A checkout without packages, on a machine without a network. */
+export let checkout = '';
+
+/** Gives each test of the file a new checkout. */
+export function useCheckout(): void {
+  beforeEach(async () => {
+    folder = await realpath(await mkdtemp(join(tmpdir(), 'whitewater-start-')));
+    checkout = join(folder, 'clone');
+    for (const path of ['bin', 'scripts', 'src/cli/page/serve-localhost.mjs']) {
+      await cp(join(root, path), join(checkout, path), { recursive: true });
+    }
+    await writeFiles({ 'package.json': JSON.stringify(manifest), 'package-lock.json': lock });
+  });
+  afterEach(() => rm(folder, { recursive: true, maxRetries: 5 }));
+}
+
+export async function renameCheckout(name: string): Promise<void> {
+  await rename(checkout, join(folder, name));
+  checkout = join(folder, name);
+}
+
+export async function writeFiles(files: Readonly<Record<string, string>>): Promise<void> {
+  for (const [path, text] of Object.entries(files)) {
+    await mkdir(dirname(join(checkout, path)), { recursive: true });
+    await writeFile(join(checkout, path), text);
+  }
+}
+
+export async function linkServerPackages(): Promise<void> {
+  await mkdir(join(checkout, 'node_modules'));
+  for (const name of ['compression', 'sirv']) {
+    await linkFolder(join(root, 'node_modules', name), join(checkout, 'node_modules', name));
+  }
+}
+
+/** Installs stand-ins for the bundler: the module that Vite loads, and its program. */
+export async function installBundler(module: string, program = ''): Promise<void> {
+  await linkServerPackages();
+  await writeFiles({
+    'node_modules/.package-lock.json': lock,
+    'node_modules/lightningcss/index.js': '',
+    'node_modules/vite/index.js': module,
+    'node_modules/vite/bin/vite.js': program,
+  });
+}
+
+export async function writeStaleSite(): Promise<void> {
+  await writeFiles({ 'dist/index.html': 'built earlier' });
+  await utimes(join(checkout, 'dist/index.html'), 1, 1);
+}
+
+export async function start(
+  args: readonly string[] = [],
+  settings: NodeJS.ProcessEnv = {},
+  script = 'scripts/start.mjs',
+) {
+  const port = await reservePorts(1);
+  const env = {
+    ...process.env,
+    PORT: String(port),
+    npm_config_registry: 'http://127.0.0.1:1',
+    npm_config_fetch_retries: '0',
+    npm_config_fetch_retry_mintimeout: '1',
+    ...settings,
+  };
+  let output = '';
+  const child = execFile(process.execPath, [script, ...args], { cwd: checkout, env });
+  const collect = (text: string): void => {
+    output += text;
+  };
+  child.stdout?.on('data', collect);
+  child.stderr?.on('data', collect);
+  const ended = new Promise((resolve) => child.on('close', (code) => resolve({ code, output })));
+  const stop = async (): Promise<void> => {
+    child.kill('SIGINT');
+    await ended;
+  };
+  onTestFinished(stop);
+  return { port, output: () => output, stop, ended };
+}
