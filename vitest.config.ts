@@ -61,7 +61,12 @@ const nodeFlags: Readonly<Record<string, string[]>> = {
 };
 
 const setupFiles = ['test/setup.ts'];
-const domSetupFiles = [...setupFiles, 'test/ui/fail-on-warnings.ts', 'test/ui/finish-imports.ts'];
+const domSetupFiles = [
+  ...setupFiles,
+  'test/ui/web-storage.ts',
+  'test/ui/fail-on-warnings.ts',
+  'test/ui/finish-imports.ts',
+];
 
 export default defineConfig({
   test: {

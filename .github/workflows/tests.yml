@@ -22,7 +22,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        node: [20, 24]
+        node: [20, 24, 26]
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:

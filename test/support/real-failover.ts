@@ -30,8 +30,9 @@ export async function expectSameVerdictAfterFailover(
   // The page reads a value that none of its requests wrote.
   await writeElsewhere('x', '3');
   await eventually('the page reads x', async () => ((await page.get('x')).type === 'committed' ? true : undefined));
-  await eventually('the timeline has the answer', () =>
-    shownOf(page).timeline.view.requests.last()?.outcome?.type === 'committed' ? true : undefined,
-  );
+  await eventually('the timeline has the answer to the read', () => {
+    const last = shownOf(page).timeline.view.requests.last();
+    return last?.operation.type === 'get' && last.outcome?.type === 'committed' ? true : undefined;
+  });
   expect(await verdictsOnExports(shownOf(page))).toEqual({ ...noViolations, jepsen: 'unknown', knossos: 'unknown' });
 }
