@@ -8,6 +8,10 @@ const [HTTP, HTTPS] = ['http://192.0.2.1:2380', 'https://192.0.2.1:2380'];
 const NO_TLS = 'tls: first record does not look like a TLS handshake';
 const REFUSED = 'dial tcp 192.0.2.2:2380: connect: connection refused';
 
+const TLS_ALERT = String.raw`net/http: HTTP/1.x transport connection broken: malformed HTTP response "\x15\x03\x01\x00\x02\x02"`;
+const TIMED_OUT = 'dial tcp 192.0.2.2:2380: i/o timeout';
+const CHECK_PEERS = 'Check that the other members run. ';
+
 const json = (msg: string, fields: object = {}): string => JSON.stringify({ msg, ...fields }).slice(1);
 
 const formats = {
@@ -17,6 +21,12 @@ const formats = {
     raft: (text: string) => `I | raft: ${text}`,
     fail: (error: string) => `W | rafthttp: health check for peer ${PEER} could not connect: ${error}`,
     reject: `I | embed: rejected connection from "192.0.2.2:40100" (error "${NO_TLS}", ServerName "")`,
+    rejectClient: `I | embed: rejected connection on client endpoint from "192.0.2.9:40100" (error "${NO_TLS}")`,
+    loseStreams: [
+      `W | rafthttp: lost the TCP streaming connection with peer ${PEER} (stream Message reader)`,
+      `E | rafthttp: failed to read ${PEER} on stream Message (unexpected EOF)`,
+      `I | rafthttp: peer ${PEER} became inactive (message send to peer failed)`,
+    ],
     stamp: (line: string, time: string) => `2026-10-01 ${time}.000000 ${line}`,
   },
   JSON: {
@@ -26,11 +36,20 @@ const formats = {
     raft: (text: string) => json(text),
     fail: (error: string) => json('prober detected unhealthy status', { 'remote-peer-id': PEER, error }),
     reject: json('rejected connection', { 'remote-addr': '192.0.2.2:40100', error: NO_TLS }),
+    rejectClient: json('rejected connection on client endpoint', { 'remote-addr': '192.0.2.9:40100', error: NO_TLS }),
+    loseStreams: [
+      json('lost TCP streaming connection with remote peer', { 'remote-peer-id': PEER, error: 'unexpected EOF' }),
+      json('peer became inactive (message send to peer failed)', {
+        'peer-id': PEER,
+        error: `failed to read ${PEER} on stream Message (unexpected EOF)`,
+      }),
+    ],
     stamp: (line: string, time: string) => `{"level":"info","ts":"2026-10-01T${time}.000Z",${line}`,
   },
 };
 
-describe.each(Object.entries(formats))('a log of etcd in %s', (_, { advertise, list, raft, fail, reject, stamp }) => {
+describe.each(Object.entries(formats))('a log of etcd in %s', (_, format) => {
+  const { advertise, list, raft, fail, reject, rejectClient, loseStreams, stamp } = format;
   const start = (advertised: string, added: string, ...updated: string[]): string[] => [
     advertise(advertised),
     raft(`newRaft ${SELF} [peers: [], term: 2, commit: 6, applied: 0, lastindex: 8, lastterm: 2]`),
@@ -58,6 +77,10 @@ describe.each(Object.entries(formats))('a log of etcd in %s', (_, { advertise, l
     ['in the second of two starts', [...start(HTTP, HTTP), leader, ...start(HTTPS, HTTP), ...outage('EOF')]],
     ['in a call to a peer', outage(NO_TLS)],
     ['in a call from a peer', [...outage(REFUSED, 'EOF'), reject]],
+    ['in a call from a peer, and an alert of TLS', [...outage(TLS_ALERT), reject]],
+    ['in its own URLs, and an alert of TLS', [...start(HTTPS, HTTP), ...outage(TLS_ALERT)]],
+    ['after the others, which have led meanwhile', [...start(HTTPS, HTTP), leader, ...loseStreams, ...outage('EOF')]],
+    ['in a call before a lost stream', [...start(HTTPS, HTTP), ...outage('EOF'), ...loseStreams]],
   ])('shows a change of the scheme %s, and gets steps that destroy nothing', (_name, lines) => {
     const { cause, steps = [] } = answer(lines) ?? {};
     const risks = steps.map(({ risk }) => risk).filter((risk) => risk !== 'looks');
@@ -84,6 +107,42 @@ describe.each(Object.entries(formats))('a log of etcd in %s', (_, { advertise, l
     ['a client uses the wrong scheme while the peers are down', [...outage('EOF', REFUSED), reject]],
   ])('does not blame the scheme if %s', (_name, lines) => {
     expect(answer(lines)?.cause?.id).toMatch(/^unreachable-/);
+  });
+
+  const died = [leader, ...loseStreams];
+
+  it.each([
+    ['it has only lost its streams', [...died, ...outage()]],
+    ['its calls are refused', [...died, ...outage(REFUSED)]],
+    ['its calls time out', [...died, ...outage(TIMED_OUT)]],
+    ['it loses a stream after a refused call', [leader, ...outage(REFUSED), ...loseStreams]],
+    ['its calls are refused after a restart', outage('EOF', REFUSED)],
+  ])('gives dead peers their cause and steps despite a probe or an old flag, if %s', (_name, lines) => {
+    const adviceOf = (all: readonly string[]) => {
+      const { cause, steps = [] } = answer(all) ?? {};
+      return [cause?.id, ...steps.map(({ text }) => text)];
+    };
+    const plain = adviceOf(lines);
+    expect(plain[0]).toMatch(/^unreachable-/);
+    expect(adviceOf([...lines, reject])).toEqual(plain);
+    const withOldFlag = [...start(HTTP, HTTP, HTTPS), ...lines];
+    expect(adviceOf(withOldFlag)).toEqual(adviceOf([...start(HTTPS, HTTP, HTTPS), ...lines]));
+    expect(answer(withOldFlag)?.others.map(({ text }) => text)).toContainEqual(
+      expect.stringContaining('was started with http for its peers, but the member list holds https'),
+    );
+  });
+
+  it('takes no line of the client endpoint as evidence', () => {
+    expect(answer([...outage('EOF'), rejectClient])?.cause?.id).toBe('unreachable-closed');
+    const { lines = [] } = answer([...outage('EOF'), reject, rejectClient])?.cause ?? {};
+    expect(lines.map(({ text }) => text)).toEqual([expect.stringContaining('192.0.2.2:40100')]);
+  });
+
+  it.each([
+    ['only a rejected handshake', [...outage('EOF'), reject], true],
+    ['the error of a call', [...outage(NO_TLS), reject], false],
+  ])('advises checking the peers first only if needed, for %s', (_name, lines, isNeeded) => {
+    expect(answer(lines)?.steps[0]?.text).toMatch(new RegExp(`^${isNeeded ? CHECK_PEERS : ''}Compare http and https`));
   });
 
   it.each(['k3s', 'rke2'])('does not trust the advertised URL of %s', (product) => {

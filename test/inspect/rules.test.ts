@@ -102,7 +102,7 @@ const ruleCases: Readonly<Record<string, readonly [Case, ...Case[]]>> = {
         { type: 'self', id: 'a' },
         { type: 'peer', id: 'a', address: 'http://192.0.2.1:2380' },
         { type: 'no-leader' },
-        { type: 'unreachable', peer: 'b', reason: 'closed' },
+        { type: 'unreachable', peer: 'b', reason: 'closed', fitsScheme: true },
       ],
     ],
   ],

@@ -76,10 +76,21 @@ export type Fact =
       { peer: string; wasLeader: boolean; term: number; isPeerLeader: boolean },
       { reason: 'no-majority' | 'newer-term' | 'transfer' | 'removed' | 'shutdown' | 'unknown' }
     >
-  /** `ms` is how long the peer has been silent. `isLeader`: only a leader writes this line. `ageMs`: the failure can be this old. */
+  /**
+   * `ms` is how long the peer has been silent. `isLeader`: only a leader writes this line. `ageMs`: the failure can be this old.
+   * `fitsScheme`: whether a call of this server has failed as it does if only one side uses TLS. A line that is no call lacks it.
+   */
   | Of<
       'unreachable',
-      { peer: string; address: string; ms: number; isLeader: boolean; ageMs: number; mayBeSealed: boolean },
+      {
+        peer: string;
+        address: string;
+        ms: number;
+        isLeader: boolean;
+        ageMs: number;
+        mayBeSealed: boolean;
+        fitsScheme: boolean;
+      },
       { reason: NetworkReason }
     >
   | Of<'reaches', { peer: string; address: string }>

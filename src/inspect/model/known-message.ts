@@ -27,8 +27,10 @@ export interface KnownMessage {
   readonly about?: Stored;
   /** It tells why there is no leader, so it is over once there is one. */
   readonly endsWithLeader?: boolean;
-  /** One side of a connection uses TLS, and the other does not. */
-  readonly isOfScheme?: boolean;
+  /** Returns true if the line says that only one side of a connection uses TLS, and that connection can be between members. */
+  readonly isOfPeerScheme?: (line: string) => boolean;
+  /** It is about the server's own entry in its member list, so the finding also quotes that list and the server's address. */
+  readonly isOfOwnEntry?: boolean;
   /** It is logged once, and lasts until the message with this ID. */
   readonly lastsUntil?: string;
   /** It only ends another message, so no answer shows it. */

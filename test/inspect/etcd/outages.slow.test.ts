@@ -227,9 +227,11 @@ describe.skipIf(!hasEtcd)('the advice for real etcd keeps every key', () => {
       };
       const findCause = async (): Promise<string | undefined> =>
         answerOf(await readReport(members[0].log)).groups[0]?.cause?.id;
-      const FAILED_PROBES = /(?:(?:health check for peer|prober detected)[^\n]*(?:EOF|reset|TLS|refused).*){4}/s;
+      const failedProbes = (errors: string): RegExp =>
+        new RegExp(`(?:(?:health check for peer|prober detected)[^\\n]*(?:${errors}).*){4}`, 's');
       await restart(members, variant);
-      await members[0].logs(FAILED_PROBES);
+      // A peer that is still starting refuses the first probes.
+      await members[0].logs(failedProbes('EOF|reset|TLS'));
       expect(await findCause()).toBe('changed-scheme');
       const steps = await inspect(members[0].log);
       expect(steps.map(({ risk }) => risk)).toEqual(['changes', 'changes']);
@@ -240,7 +242,7 @@ describe.skipIf(!hasEtcd)('the advice for real etcd keeps every key', () => {
       // The log now has all starts, and the last one repeats the old URLs before their updates.
       await Promise.all(members.map((member) => member.kill()));
       members[0].start();
-      await members[0].logs(FAILED_PROBES);
+      await members[0].logs(failedProbes('refused'));
       // Many restarts in a short time explain more than the refused connections.
       expect(await findCause()).toBeOneOf(['unreachable-refused', 'killed']);
     },

@@ -1,21 +1,31 @@
 import { addressOf, nameOf } from '../../facts/members.ts';
-import type { NetworkReason } from '../../model/fact.ts';
 import { say } from '../../model/phrase.ts';
 import { look } from '../../model/step.ts';
-import type { BrokenLink, LoggedServer } from './logged-server.ts';
-import { quote } from './spots.ts';
+import type { LoggedServer } from './logged-server.ts';
+import { quote, type Spot } from './spots.ts';
 import type { Trouble } from './trouble.ts';
-
-/** The ways in which a call without TLS ends at a port with TLS. */
-const REASONS: readonly NetworkReason[] = ['closed', 'unknown'];
 
 const schemeOf = (url: string): string => url.slice(0, url.indexOf(':'));
 
-/** A member keeps the peer URL with which it has joined. If its flags then get the other scheme, the others cannot talk to it. */
+/**
+ * A member keeps the peer URL with which it has joined. If its flags then get the other scheme, the others cannot talk to it.
+ *
+ * Dead peers are far more common, and a working cluster can have both signs of that change. An old advertised URL does no harm after
+ * `member update`, and any client with the wrong scheme causes a rejected handshake. So a sign counts only if the member's last call to
+ * one of its peers fits it.
+ */
 export function changedScheme(server: LoggedServer): readonly Trouble[] {
   const links = server.brokenLinks();
   if (server.outage === undefined || links.length === 0) return [];
-  const proof = findOwnUrls(server) ?? findFailedHandshake(server, links);
+  const calls = links.flatMap(({ schemeCall }) => schemeCall ?? []);
+  const ownUrls = findOwnUrls(server);
+  if (calls.length === 0) {
+    // The broken links are a cause, so this never gets the advice.
+    return ownUrls === undefined
+      ? []
+      : [{ id: 'peer-urls-differ', basis: 'seen', ...ownUrls, isPast: false, weight: 'symptom' }];
+  }
+  const proof = ownUrls ?? findFailedHandshake(server, calls);
   if (proof === undefined) return [];
   const unreachable = links.map(({ peer }) => peer);
   return [
@@ -45,21 +55,20 @@ function findOwnUrls({ self, peerUrls }: LoggedServer): Proof | undefined {
 }
 
 /**
- * A client with the wrong scheme causes the same line. So it counts only if a call to a peer has that error, or if such a call is closed
- * and the log does not show that the member's own URLs agree.
+ * Unless a call has that error itself, the line counts only if the log does not show that the member's own URLs agree. Even then the peers
+ * can be dead, because a TCP proxy in front of a dead peer closes calls too.
  */
-function findFailedHandshake(server: LoggedServer, links: readonly BrokenLink[]): Proof | undefined {
-  const [, series] = [...server.messages].find(([{ isOfScheme }]) => isOfScheme === true) ?? [];
-  const canFit = ({ byReason, last }: BrokenLink): boolean =>
-    last.message?.isOfScheme === true ||
-    (server.peerUrls.findOwn() === undefined && REASONS.some((reason) => byReason.get(reason)?.last === last));
-  if (series === undefined || !server.isRecent(series.last) || !links.some(canFit)) return undefined;
+function findFailedHandshake(server: LoggedServer, calls: readonly Spot[]): Proof | undefined {
+  const series = server.schemeLines;
+  if (series === undefined || !server.isRecent(series.last)) return undefined;
+  const isInCall = calls.some(({ message, line }) => message?.isOfPeerScheme?.(line.text) === true);
+  if (!isInCall && server.peerUrls.findOwn() !== undefined) return undefined;
   return {
     text: say`${nameOf(server.self)} fails to reach its peers, and logged a connection on which only one side used TLS. So the peer URLs have probably changed between http and https in the flags, but not in the member list.`,
-    lines: quote(series.alike),
+    lines: quote(series),
     steps: [
       look(
-        say`Compare http and https in the peer flags of each member with its URL in the member list. If they agree, skip the next steps, and look for a client or a proxy with the wrong scheme.`,
+        say`${!isInCall && say`Check that the other members run. `}Compare http and https in the peer flags of each member with its URL in the member list. If they agree, skip the next steps, and look for a client or a proxy with the wrong scheme.`,
       ),
     ],
     last: series.last,

@@ -54,6 +54,8 @@ export interface BrokenLink extends Series {
   /** Only a leader or a candidate calls the peer, so no line tells when it is back. */
   readonly isOfRole: boolean;
   readonly mayBeSealed: boolean;
+  /** The server's last call to the peer, if it has ended as a call with the wrong scheme does. */
+  readonly schemeCall: Spot | undefined;
   mended?: Spot;
   /** So much has changed since that the lines say nothing about the end. */
   isOutdated?: boolean;
@@ -170,6 +172,8 @@ export class LoggedServer {
   readonly faults = new Map<Fault['type'], Series & { readonly fault: Fault }>();
   readonly full = new Map<FactOf<'full'>['what'], Series>();
   readonly messages = new Map<KnownMessage, MessageLines>();
+  /** The lines about connections that can be between members, and on which only one side used TLS. */
+  schemeLines: Series | undefined;
   readonly #faultsBySubject = new Map<string | undefined, Series>();
   readonly #catchUpsByPeer = new Map<Member | undefined, Series>();
   readonly #leavingAgents = new Map<string, Spot>();
@@ -216,6 +220,7 @@ export class LoggedServer {
     const bySubject = known?.bySubject ?? new Map<string | undefined, Series>();
     const alike = extendAt(bySubject, subjectOf(faultIn(spot.line.text)), spot);
     this.messages.set(message, { ...extend(known, spot), alike, bySubject });
+    if (message.isOfPeerScheme?.(spot.line.text) === true) this.schemeLines = extend(this.schemeLines, spot);
     if (message.isFatal === true) this.#crash(spot, false);
   }
 
@@ -648,6 +653,7 @@ export class LoggedServer {
         ? known
         : { reason: fact.reason, proof: alike };
     const { first, count } = extend(known, spot);
+    const schemeCall = fact.fitsScheme === true ? spot : undefined;
     this.links.set(peer, {
       first,
       last: spot,
@@ -657,6 +663,7 @@ export class LoggedServer {
       proof,
       byReason,
       mayBeSealed: fact.mayBeSealed ?? known?.mayBeSealed ?? false,
+      schemeCall: fact.fitsScheme === undefined ? known?.schemeCall : schemeCall,
       isOfRole: fact.isLeader !== undefined,
       address: fact.address ?? known?.address,
       ms: fact.ms ?? known?.ms,

@@ -64,12 +64,13 @@ function messages(fits: (message: KnownMessage) => boolean): Rule {
         const { id, meaning, steps, avoid, weight, isFatal } = message;
         const isPast = isOver(server, message, series);
         const isAssumed = message.lastsUntil !== undefined && !isPast && !server.isRecent(series.last);
+        const ownEntry = message.isOfOwnEntry === true ? [server.list?.spot, server.address?.spot] : [];
         return {
           id,
           basis: isAssumed ? 'inferred' : 'seen',
           text: say`${[meaning]}${detailOf(series.last)}${isAssumed && say` No later line says that this has ended.`}`,
           // The first line of a crash often has the details.
-          lines: isFatal === true ? quote(series.first, series.last) : quote(series.alike),
+          lines: isFatal === true ? quote(series.first, series.last) : quote(series.alike, ...ownEntry),
           steps: [],
           advice: steps,
           avoid: avoid === undefined ? undefined : [avoid],

@@ -311,14 +311,22 @@ export const etcdFacts: readonly FactPattern[] = [
 const PROBE = /prober detected unhealthy|health check for peer/;
 const PROBE_INTERVAL_MS = 5000;
 
+/** These lines tell of the end of a stream that has worked, or name no error. Each peer that dies causes them. */
+const NO_CALL = /failed to (?:read|write) \S+ on stream|became inactive(?!.*failed to (?:dial|write))/;
+/** A port with TLS closes a call without it, or answers with an alert of TLS. A port without TLS answers in HTTP. */
+const OTHER_SCHEME =
+  /malformed HTTP response [\\"]+x15|does not look like a TLS handshake|HTTP response to HTTPS client|oversized record received/;
+
 function readFailedCall(text: string): Fact | undefined {
   if (isCanceled(text)) return undefined;
+  const reason = networkReasonIn(text);
   return {
     type: 'unreachable',
     peer: findIn(text, PEER_ID),
     address: findIn(text, CALLED_ADDRESS),
-    reason: networkReasonIn(text),
+    reason,
     ...(PROBE.test(text) && { ageMs: PROBE_INTERVAL_MS }),
+    ...(!NO_CALL.test(text) && { fitsScheme: reason === 'closed' || OTHER_SCHEME.test(text) }),
   };
 }
 

@@ -598,7 +598,7 @@ export const etcdMessages: readonly KnownMessage[] = [
         'Compare http and https in the endpoints of clients and in etcdctl member list. Only etcdctl member update changes a listed peer URL.',
       ),
     ],
-    isOfScheme: true,
+    isOfPeerScheme: (line) => !/client endpoint|etcd-endpoints|:2379\b/.test(line),
     weight: 'symptom',
   },
 

@@ -44,6 +44,7 @@ export const messages: readonly KnownMessage[] = [
     id: 'not-a-voter',
     about: 'identity',
     endsWithLeader: true,
+    isOfOwnEntry: true,
     words: ['stable configuration'],
     pattern: /not part of (?:a )?stable configuration/,
     meaning:
@@ -51,7 +52,7 @@ export const messages: readonly KnownMessage[] = [
     steps: (setting) => [
       listPeers(
         setting,
-        'Compare its node ID with the member list of the leader. It is not promoted yet, was removed, or has a new ID.',
+        'Compare its ID, address and port with the member list. It is not promoted yet, was removed, or has a new ID.',
       ),
     ],
     weight: 'cause',
