@@ -3,7 +3,7 @@ interface CommonQuestion {
   readonly answer: string;
   /** Other words with which people ask it. */
   readonly keywords: readonly string[];
-  /** The id of the chapter that shows the most of it. */
+  /** The id of the chapter that shows the most of it, or else a page of the manual. */
   readonly chapter: string;
 }
 
@@ -204,6 +204,13 @@ export const commonQuestions: readonly CommonQuestion[] = [
       'Not reliably. It is told of success only after the commit. Until then, silence or a change of leader leaves the outcome unknown. So it retries with the same serial number (§8).',
     keywords: ['client notified', 'rollback', 'overwritten', 'error'],
     chapter: 'duplicate-requests',
+  },
+  {
+    question: 'Can a request take effect although it timed out?',
+    answer:
+      'Yes. It can be committed already, or later, and the client cannot know that (§8). Whitewater calls that outcome unknown, and says failed only if the write is never applied.',
+    keywords: ['failed but later', 'succeeded anyway', 'unknown outcome'],
+    chapter: 'library/consistency',
   },
   {
     question: 'Can a committed entry be lost?',

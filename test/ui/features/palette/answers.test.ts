@@ -25,6 +25,7 @@ describe('The search for answers', () => {
     ['fig8', 'Example of logs: Figure 8 (c)'],
     ['What happens when the leader dies?', 'Chapter 4: Failures'],
     ['what is in a snapshot', 'See chapter 13: What is in a snapshot?'],
+    ['did my write go through after a timeout', 'See the manual: Can a request take effect although it timed out?'],
     ['log compac', 'Chapter 13: Snapshots'],
   ])('finds for “%s” the answer “%s” among the first five', (question, answer) => {
     expect(find(question).slice(0, 5)).toContain(answer);
@@ -35,6 +36,8 @@ describe('The search for answers', () => {
     ['leader keeps sending messages when idle', 'What are heartbeats for?'],
     ['is the client told when its write is rolled back', 'Is a client told when its write is rolled back?'],
     ['does the client know that its entry was overwritten', 'Is a client told when its write is rolled back?'],
+    ['write failed but committed later', 'Can a request take effect although it timed out?'],
+    ['was a write that timed out applied?', 'Can a request take effect although it timed out?'],
     ['no leader after removing a node', 'Why is there no leader after a node was removed?'],
     ['lost quorum after removing a member', 'Why is there no leader after a node was removed?'],
     ['does Whitewater support multi-raft', 'Multi-Raft'],

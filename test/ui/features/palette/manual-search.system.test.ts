@@ -31,6 +31,7 @@ it.each([
   ['straggler', 'stragglers'],
   ['snapshot loop', 'slow links or disks'],
   ['joint consensus', 'Membership and snapshots'],
+  ['write failed but committed later', 'What does a client learn about its request?'],
   ['log.html', 'dump'],
   ['Byzantine', 'What does it not do?'],
   ['Paxos', 'What does it not do?'],
