@@ -2,7 +2,7 @@ import { Server } from 'node:net';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { serveLocalhost } from '../../../src/cli/page/serve-localhost.mjs';
 import { reservePorts } from '../../support/free-ports.ts';
-import { holdPort, localAddresses } from '../../support/localhost.ts';
+import { holdPort, localAddresses, localHosts } from '../../support/localhost.ts';
 
 it.each(localAddresses)('no other program can take %s until the server is closed', async (address) => {
   const port = await reservePorts(1);
@@ -11,6 +11,16 @@ it.each(localAddresses)('no other program can take %s until the server is closed
   await expect(holdPort(port, address)).rejects.toMatchObject({ code: 'EADDRINUSE' });
   close();
   await holdPort(port, address);
+});
+
+// A server that closes ends only idle connections by itself, and would keep the command running for this one.
+it.each(localHosts)('closing ends a response to %s that is under way', async (host) => {
+  const port = await reservePorts(1);
+  const close = await serveLocalhost(port, (_request, response) => response.write('A part'));
+  onTestFinished(close);
+  const response = await fetch(`http://${host}:${port}/`);
+  close();
+  await expect(response.text()).rejects.toThrow('terminated');
 });
 
 it.each(localAddresses)('a port that is in use on %s is refused, and the other address stays free', async (address) => {

@@ -261,6 +261,20 @@ describe('the timeline of a page', () => {
     expect([listOpened(phone), listOpened(a)]).toEqual([[`${node}>n1 heal`], [`${node}>n1 unknown`]]);
   });
 
+  it('does not say that its own node has started without a cut before that node runs', async () => {
+    const [phone, a] = [await open('phone'), await open('a')];
+    await act(a, cut(TAB, 'n1'));
+    await act(a, { type: 'kill', node: TAB });
+    phone.device.isFrozen = true;
+    await pass(NOTICE_MS);
+    await act(a, heal);
+    room.close('a');
+    phone.device.thaw();
+    await pass(NOTICE_MS);
+    await act(phone, { type: 'revive', node: TAB });
+    expect([room.isTabRunning, listOpened(phone)]).toEqual([true, [`${TAB}>n1 unknown`]]);
+  });
+
   it.each(['is away', 'is down', 'ends while it is away'])(
     'has the heal of any page for a node that %s',
     async (how) => {
