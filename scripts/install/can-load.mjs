@@ -1,9 +1,9 @@
 import { runProgram } from '../programs/run-program.mjs';
 
-// A killed npm also leaves empty files. CommonJS loads them without an error, and the package then fails at its first use.
+// A killed npm also leaves empty files. Node.js loads them without an error, and the package then fails at its first use.
 const probe = `import { statSync } from 'node:fs';
 import { createRequire } from 'node:module';
-for (const name of process.argv.slice(1)) await import(name);
+for (const name of process.argv.slice(1)) if (Object.keys(await import(name)).length === 0) process.exit(1);
 const files = Object.keys(createRequire(import.meta.url).cache);
 process.exit(files.some((file) => statSync(file).size === 0) ? 1 : 0);`;
 

@@ -19,7 +19,7 @@ export function isStopping() {
   return stopping;
 }
 
-/** Unwinds the work that a stop has interrupted, so that it cleans up and reports no failure. */
+/** Ends the work that a stop has interrupted, so that it reports no failure. */
 export class StoppedError extends Error {}
 
 /** @param {number} code */

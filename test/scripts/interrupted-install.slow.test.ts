@@ -12,12 +12,12 @@ import {
   lock,
   offline,
   start,
-  useCheckout,
+  provideCheckout,
   writeFiles,
   writeStaleSite,
 } from './small-checkout.ts';
 
-useCheckout();
+provideCheckout();
 
 const [START, HOST, TEST] = ['scripts/start.mjs', 'scripts/machine.mjs', 'scripts/test/test.mjs'];
 const installing = 'Installing packages (npm ci)\n';
@@ -96,6 +96,10 @@ async function unpackWithEmptyFile(): Promise<void> {
 const halfInstalled: Readonly<Record<string, () => Promise<void>>> = {
   'only folders': makeEmptyFolders,
   'an empty file': unpackWithEmptyFile,
+  'an empty ES module': async () => {
+    await writeFiles({ 'node_modules/sirv/package.json': '{ "main": "a.mjs" }', 'node_modules/sirv/a.mjs': '' });
+    await linkFolder(join(root, 'node_modules/compression'), join(checkout, 'node_modules/compression'));
+  },
   'a list of packages that are deleted': async () => {
     await makeEmptyFolders();
     await writeFiles({ 'node_modules/.package-lock.json': lock });

@@ -1,8 +1,9 @@
 // A checkout with the real scripts, and with stand-ins for the sources and the packages.
 import { execFile } from 'node:child_process';
-import { cp, mkdir, mkdtemp, realpath, rename, rm, utimes, writeFile } from 'node:fs/promises';
+import { randomUUID } from 'node:crypto';
+import { cp, mkdir, realpath, rm, utimes, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { afterEach, beforeEach, onTestFinished } from 'vitest';
 import { root } from '../../scripts/root.mjs';
 import { reservePorts } from '../support/free-ports.ts';
@@ -16,26 +17,19 @@ const manifest = { type: 'module', devDependencies: { sirv: '0.0.0-missing' } };
 const packages = { '': manifest, 'node_modules/sirv': { version: '0.0.0-missing', dev: true } };
 export const lock = JSON.stringify({ lockfileVersion: 3, packages });
 
-export let folder = '';
+export const folder = join(await realpath(tmpdir()), `whitewater-start-${randomUUID()}`);
 /** A checkout without packages, on a machine without a network. */
-export let checkout = '';
+export const checkout = join(folder, 'clone');
 
 /** Gives each test of the file a new checkout. */
-export function useCheckout(): void {
+export function provideCheckout(): void {
   beforeEach(async () => {
-    folder = await realpath(await mkdtemp(join(tmpdir(), 'whitewater-start-')));
-    checkout = join(folder, 'clone');
     for (const path of ['bin', 'scripts', 'src/cli/page/serve-localhost.mjs']) {
       await cp(join(root, path), join(checkout, path), { recursive: true });
     }
     await writeFiles({ 'package.json': JSON.stringify(manifest), 'package-lock.json': lock });
   });
   afterEach(() => rm(folder, { recursive: true, maxRetries: 5 }));
-}
-
-export async function renameCheckout(name: string): Promise<void> {
-  await rename(checkout, join(folder, name));
-  checkout = join(folder, name);
 }
 
 export async function writeFiles(files: Readonly<Record<string, string>>): Promise<void> {
@@ -68,11 +62,18 @@ export async function writeStaleSite(): Promise<void> {
   await utimes(join(checkout, 'dist/index.html'), 1, 1);
 }
 
+export interface Started {
+  readonly port: number;
+  readonly output: () => string;
+  readonly stop: () => Promise<void>;
+  readonly ended: Promise<unknown>;
+}
+
 export async function start(
   args: readonly string[] = [],
   settings: NodeJS.ProcessEnv = {},
   script = 'scripts/start.mjs',
-) {
+): Promise<Started> {
   const port = await reservePorts(1);
   const env = {
     ...process.env,
@@ -83,13 +84,13 @@ export async function start(
     ...settings,
   };
   let output = '';
-  const child = execFile(process.execPath, [script, ...args], { cwd: checkout, env });
+  const child = execFile(process.execPath, [resolve(checkout, script), ...args], { cwd: folder, env });
   const collect = (text: string): void => {
     output += text;
   };
   child.stdout?.on('data', collect);
   child.stderr?.on('data', collect);
-  const ended = new Promise((resolve) => child.on('close', (code) => resolve({ code, output })));
+  const ended = new Promise((done) => child.on('close', (code) => done({ code, output })));
   const stop = async (): Promise<void> => {
     child.kill('SIGINT');
     await ended;

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { mkdir, writeFile } from 'node:fs/promises';
+import { mkdir, rename, writeFile } from 'node:fs/promises';
 import { join, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it } from 'vitest';
@@ -13,16 +13,16 @@ import {
   installBundler,
   linkServerPackages,
   offline,
-  renameCheckout,
   start,
-  useCheckout,
+  type Started,
+  provideCheckout,
   writeFiles,
   writeStaleSite,
 } from './small-checkout.ts';
 
-useCheckout();
+provideCheckout();
 
-async function expectEarlierSite({ port, output }: Awaited<ReturnType<typeof start>>, obstacle: string): Promise<void> {
+async function expectEarlierSite({ port, output }: Started, obstacle: string): Promise<void> {
   await expect
     .poll(output)
     .toBe(`${obstacle} Until then the site is served as it was built.\nWhitewater runs at http://localhost:${port}/\n`);
@@ -89,9 +89,11 @@ describe('a start by another installer', () => {
 });
 
 describe('a due build that cannot work', () => {
+  const badPath = join(folder, 'Lab #3');
+  const startInBadPath = (): Promise<Started> => start([], {}, join(badPath, 'scripts/start.mjs'));
   const moveToBadPath = async (): Promise<string> => {
-    await renameCheckout('Lab #3');
-    return `Whitewater cannot be built in ${checkout}${sep}, because Vite fails on the "#" in that path: rename or move the folder.`;
+    await rename(checkout, badPath);
+    return `Whitewater cannot be built in ${badPath}${sep}, because Vite fails on the "#" in that path: rename or move the folder.`;
   };
   const installForeignBundler = async (): Promise<string> => {
     await installBundler("throw new Error('Cannot find native binding');");
@@ -100,8 +102,8 @@ describe('a due build that cannot work', () => {
 
   it('names a # in the path before the installation', async () => {
     const sentence = await moveToBadPath();
-    expect(await (await start()).ended).toEqual({ code: 1, output: `${sentence}\n` });
-    expect(existsSync(join(checkout, 'node_modules'))).toBe(false);
+    expect(await (await startInBadPath()).ended).toEqual({ code: 1, output: `${sentence}\n` });
+    expect(existsSync(join(badPath, 'node_modules'))).toBe(false);
   });
 
   it.each([
@@ -133,7 +135,7 @@ describe('a due build that cannot work', () => {
     await installBundler('');
     await writeStaleSite();
     const sentence = await moveToBadPath();
-    await expectEarlierSite(await start(), sentence);
+    await expectEarlierSite(await startInBadPath(), sentence);
   });
 
   it('leaves the earlier site served if the bundler does not load', async () => {
