@@ -27,6 +27,7 @@ const formats = {
       `E | rafthttp: failed to read ${PEER} on stream Message (unexpected EOF)`,
       `I | rafthttp: peer ${PEER} became inactive (message send to peer failed)`,
     ],
+    losePipeline: `E | rafthttp: failed to write ${PEER} on pipeline (EOF)`,
     stamp: (line: string, time: string) => `2026-10-01 ${time}.000000 ${line}`,
   },
   JSON: {
@@ -44,12 +45,16 @@ const formats = {
         error: `failed to read ${PEER} on stream Message (unexpected EOF)`,
       }),
     ],
+    losePipeline: json('peer became inactive (message send to peer failed)', {
+      'peer-id': PEER,
+      error: `failed to write ${PEER} on pipeline (EOF)`,
+    }),
     stamp: (line: string, time: string) => `{"level":"info","ts":"2026-10-01T${time}.000Z",${line}`,
   },
 };
 
 describe.each(Object.entries(formats))('a log of etcd in %s', (_, format) => {
-  const { advertise, list, raft, fail, reject, rejectClient, loseStreams, stamp } = format;
+  const { advertise, list, raft, fail, reject, rejectClient, loseStreams, losePipeline, stamp } = format;
   const start = (advertised: string, added: string, ...updated: string[]): string[] => [
     advertise(advertised),
     raft(`newRaft ${SELF} [peers: [], term: 2, commit: 6, applied: 0, lastindex: 8, lastterm: 2]`),
@@ -80,6 +85,7 @@ describe.each(Object.entries(formats))('a log of etcd in %s', (_, format) => {
     ['in a call from a peer, and an alert of TLS', [...outage(TLS_ALERT), reject]],
     ['in its own URLs, and an alert of TLS', [...start(HTTPS, HTTP), ...outage(TLS_ALERT)]],
     ['after the others, which have led meanwhile', [...start(HTTPS, HTTP), leader, ...loseStreams, ...outage('EOF')]],
+    ['in a call before a probe without an error', [...start(HTTPS, HTTP), ...outage('EOF', '<nil>')]],
     ['in a call before a lost stream', [...start(HTTPS, HTTP), ...outage('EOF'), ...loseStreams]],
   ])('shows a change of the scheme %s, and gets steps that destroy nothing', (_name, lines) => {
     const { cause, steps = [] } = answer(lines) ?? {};
@@ -113,6 +119,7 @@ describe.each(Object.entries(formats))('a log of etcd in %s', (_, format) => {
 
   it.each([
     ['it has only lost its streams', [...died, ...outage()]],
+    ['they have died during a request', [leader, losePipeline, ...outage()]],
     ['its calls are refused', [...died, ...outage(REFUSED)]],
     ['its calls time out', [...died, ...outage(TIMED_OUT)]],
     ['it loses a stream after a refused call', [leader, ...outage(REFUSED), ...loseStreams]],

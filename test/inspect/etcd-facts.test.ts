@@ -66,22 +66,22 @@ const lines: readonly (readonly [string, ...Fact[]])[] = [
   ['raft: a1 became follower at term 5', self, { type: 'steps-down', reason: 'unknown', term: 5 }],
   [
     'rafthttp: health check for peer b2 could not connect: dial tcp [2001:db8::2]:2380: i/o timeout',
-    { type: 'unreachable', peer, address: '[2001:db8::2]:2380', ageMs: 5000, reason: 'timeout' },
+    { type: 'unreachable', peer, address: '[2001:db8::2]:2380', ageMs: 5000, reason: 'timeout', fitsScheme: false },
   ],
   [
     json('prober detected unhealthy status', {
       'remote-peer-id': peer,
       error: 'dial tcp: lookup m2.example.test on 192.0.2.53:53: no such host',
     }),
-    { type: 'unreachable', peer, address: 'm2.example.test', ageMs: 5000, reason: 'dns' },
+    { type: 'unreachable', peer, address: 'm2.example.test', ageMs: 5000, reason: 'dns', fitsScheme: false },
   ],
   [
     'rafthttp: request sent was ignored (cluster ID mismatch: peer[b2]=c1, local=c2)',
-    { type: 'unreachable', peer, reason: 'other-cluster' },
+    { type: 'unreachable', peer, reason: 'other-cluster', fitsScheme: false },
   ],
   [
     'rafthttp: failed to dial b2 on stream Message (dial tcp 192.0.2.2:2380: connection refused)',
-    { type: 'unreachable', peer, address: '192.0.2.2:2380', reason: 'refused' },
+    { type: 'unreachable', peer, address: '192.0.2.2:2380', reason: 'refused', fitsScheme: false },
   ],
   [json('lost TCP streaming connection with remote peer', ids), self, { type: 'unreachable', peer, reason: 'closed' }],
   ['rafthttp: the connection with b2 became active', { type: 'reaches', peer }],

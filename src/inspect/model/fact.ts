@@ -78,7 +78,7 @@ export type Fact =
     >
   /**
    * `ms` is how long the peer has been silent. `isLeader`: only a leader writes this line. `ageMs`: the failure can be this old.
-   * `fitsScheme`: whether a call of this server has failed as it does if only one side uses TLS. A line that is no call lacks it.
+   * `fitsScheme`: whether a call of this server has failed as it does if only one side uses TLS. Undefined if the line does not tell.
    */
   | Of<
       'unreachable',

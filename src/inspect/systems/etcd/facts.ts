@@ -1,4 +1,4 @@
-import type { Fact, FactPattern } from '../../model/fact.ts';
+import type { Fact, FactPattern, NetworkReason } from '../../model/fact.ts';
 import { durationMs, fieldIn, networkReasonIn } from '../../facts/fields.ts';
 
 export const QUOTA_WORDS: readonly string[] = [
@@ -311,11 +311,18 @@ export const etcdFacts: readonly FactPattern[] = [
 const PROBE = /prober detected unhealthy|health check for peer/;
 const PROBE_INTERVAL_MS = 5000;
 
-/** These lines tell of the end of a stream that has worked, or name no error. Each peer that dies causes them. */
-const NO_CALL = /failed to (?:read|write) \S+ on stream|became inactive(?!.*failed to (?:dial|write))/;
-/** A port with TLS closes a call without it, or answers with an alert of TLS. A port without TLS answers in HTTP. */
+/** A connection that has worked has ended. Each peer that dies causes these lines. */
+const LOST_CONNECTION = /failed to (?:read|write) \S+ on (?:stream|pipeline)/;
+/** A port with TLS has answered with an alert of TLS, or a port without it has answered in HTTP. */
 const OTHER_SCHEME =
   /malformed HTTP response [\\"]+x15|does not look like a TLS handshake|HTTP response to HTTPS client|oversized record received/;
+
+/** A port with TLS can also just close a call without it. Returns undefined if the line does not tell how a new call ends. */
+function fitsScheme(text: string, reason: NetworkReason): boolean | undefined {
+  if (OTHER_SCHEME.test(text)) return true;
+  if (reason === 'unknown' || (reason === 'closed' && LOST_CONNECTION.test(text))) return undefined;
+  return reason === 'closed';
+}
 
 function readFailedCall(text: string): Fact | undefined {
   if (isCanceled(text)) return undefined;
@@ -326,7 +333,7 @@ function readFailedCall(text: string): Fact | undefined {
     address: findIn(text, CALLED_ADDRESS),
     reason,
     ...(PROBE.test(text) && { ageMs: PROBE_INTERVAL_MS }),
-    ...(!NO_CALL.test(text) && { fitsScheme: reason === 'closed' || OTHER_SCHEME.test(text) }),
+    fitsScheme: fitsScheme(text, reason),
   };
 }
 

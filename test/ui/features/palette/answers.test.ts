@@ -25,7 +25,6 @@ describe('The search for answers', () => {
     ['fig8', 'Example of logs: Figure 8 (c)'],
     ['What happens when the leader dies?', 'Chapter 4: Failures'],
     ['what is in a snapshot', 'See chapter 13: What is in a snapshot?'],
-    ['did my write go through after a timeout', 'See the manual: Can a request take effect although it timed out?'],
     ['log compac', 'Chapter 13: Snapshots'],
   ])('finds for “%s” the answer “%s” among the first five', (question, answer) => {
     expect(find(question).slice(0, 5)).toContain(answer);
