@@ -28,6 +28,8 @@ async function paste(...lines: readonly string[]): Promise<CommandResult> {
     PATH: prefix + delimiter + process.env['PATH'],
     npm_config_prefix: prefix,
     npm_config_prefer_offline: 'true',
+    // Other commands of the tests run without it, but npm can need it to reach its registry.
+    NODE_EXTRA_CA_CERTS: process.env['NODE_EXTRA_CA_CERTS'] ?? '',
   };
   const args = ['-NoProfile', '-ExecutionPolicy', 'RemoteSigned', '-File', 'pasted.ps1'];
   return new RunningCommand(args, settings, '', folder, ['pwsh']).ended;
