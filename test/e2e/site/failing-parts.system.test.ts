@@ -49,6 +49,11 @@ async function expectErrors(pageErrors: readonly string[], count: number): Promi
   for (const error of pageErrors) expect(error).toContain('boom');
 }
 
+/** The first screen can be drawn before its run is there. A part that has failed by then is drawn again when the run arrives. */
+function expectErrorsOfFirstScreen(pageErrors: readonly string[]): Promise<void> {
+  return expectErrors(pageErrors, pageErrors.length > 1 ? 2 : 1);
+}
+
 async function expectSavedRun(page: Page): Promise<void> {
   const saved = await saveShared(await openShare(page, 'Run'));
   expect(saved.toString()).toContain('kept');
@@ -65,7 +70,7 @@ describe('An error while a part is drawn', () => {
     await expectSavedRun(page);
     await repair(page, 'The stage');
     await page.locator('.stage [data-node=n1]').waitFor();
-    await expectErrors(pageErrors, 1);
+    await expectErrorsOfFirstScreen(pageErrors);
     expect(consoleErrors).toEqual([]);
   });
 
@@ -112,8 +117,7 @@ describe('An error while a part is drawn', () => {
     await expectSavedRun(page);
     await repair(page, 'The header');
     await page.getByRole('banner').waitFor();
-    // A header that has failed before the run was there is drawn again when the run arrives.
-    await expectErrors(pageErrors, pageErrors.length > 1 ? 2 : 1);
+    await expectErrorsOfFirstScreen(pageErrors);
   });
 
   it('stays within the stage of a frame', async () => {
@@ -123,7 +127,7 @@ describe('An error while a part is drawn', () => {
     expect((await getStatus(page)).leader).toBeDefined();
     await repair(page, 'The stage');
     await page.locator('.stage [data-node=n1]').waitFor();
-    await expectErrors(pageErrors, 1);
+    await expectErrorsOfFirstScreen(pageErrors);
   });
 
   it('stays within the lesson of a frame', async () => {
