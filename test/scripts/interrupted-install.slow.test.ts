@@ -3,6 +3,7 @@ import { cp, mkdir, readdir, rm, utimes } from 'node:fs/promises';
 import { join, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { commandModules } from '../../scripts/install/product-packages.mjs';
 import { root } from '../../scripts/root.mjs';
 import { isPosix, linkFolder } from '../support/platform.ts';
 import {
@@ -36,17 +37,7 @@ async function writeBuilds(): Promise<void> {
 }
 
 async function linkCommandPackages(): Promise<void> {
-  for (const name of [
-    '@noble',
-    'classic-level',
-    'fastify',
-    'negotiator',
-    'pino',
-    'prom-client',
-    'valibot',
-    'ws',
-    'yaml',
-  ]) {
+  for (const name of new Set(commandModules.map((path) => path.replace(/\/.*/, '')))) {
     await linkFolder(join(root, 'node_modules', name), join(checkout, 'node_modules', name));
   }
 }
