@@ -8,6 +8,7 @@ import { buildSite } from './build/build-site.mjs';
 import { checkSite } from './build/check-site.mjs';
 import { canLoad } from './install/can-load.mjs';
 import { install, installMissing } from './install/install.mjs';
+import { runWithSetUpLock } from './install/set-up-lock.mjs';
 import { isWritable } from './install/writable.mjs';
 import { onStop } from './programs/stop.mjs';
 import { root } from './root.mjs';
@@ -114,13 +115,15 @@ const port = readPort();
 // A port that is in use is refused before the wait for the build.
 const closeProbe = await serve(port, (_request, response) => response.destroy());
 closeProbe();
-const problem = await refreshSite();
-if (problem !== undefined) {
-  console.error(problem);
-  process.exit(1);
-}
-const { default: sirv } = await import('sirv');
-const { default: compression } = await import('compression');
+const [{ default: sirv }, { default: compression }] = await runWithSetUpLock(async () => {
+  const problem = await refreshSite();
+  if (problem !== undefined) {
+    console.error(problem);
+    process.exit(1);
+  }
+  // The next holder of the lock may delete the packages.
+  return [await import('sirv'), await import('compression')];
+});
 const compress = compression();
 const serveFile = sirv(`${root}dist`, {
   dev: true,

@@ -6,6 +6,7 @@ import { root } from '../root.mjs';
 import { canLoad } from './can-load.mjs';
 import { hasInstallerFinished, installMissing } from './install.mjs';
 import { commandModules } from './product-packages.mjs';
+import { runWithSetUpLock } from './set-up-lock.mjs';
 import { isWritable } from './writable.mjs';
 
 async function canRun() {
@@ -16,9 +17,10 @@ async function canRun() {
   return canLoad(commandModules);
 }
 
-const problem = await installMissing('product');
-if (problem !== undefined) {
+await runWithSetUpLock(async () => {
+  const problem = await installMissing('product');
+  if (problem === undefined) return;
   const isUsable = await canRun();
   console.error(isUsable ? `${problem} Until then the command uses the packages that are there.` : problem);
   if (!isUsable) process.exit(2);
-}
+});

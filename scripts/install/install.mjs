@@ -4,6 +4,7 @@ import { readProductManifest } from './product-packages.mjs';
 import { root } from '../root.mjs';
 import { findPathObstacle } from '../build/obstacles.mjs';
 import { runNpm } from '../programs/run-npm.mjs';
+import { runWithSetUpLock } from './set-up-lock.mjs';
 import { isWritable } from './writable.mjs';
 
 /** @typedef {{ packages: Record<string, { version?: string, integrity?: string, optional?: boolean }> }} LockFile */
@@ -61,7 +62,7 @@ async function isInstalled(packages) {
 
 /** Installs the packages if some are missing or have another version. Exits with a message if that fails. */
 export async function ensureInstalled() {
-  const problem = await installMissing('all');
+  const problem = await runWithSetUpLock(() => installMissing('all'));
   if (problem === undefined) return;
   console.error(problem);
   process.exit(1);

@@ -3,6 +3,7 @@ import { mkdir, rm } from 'node:fs/promises';
 import { buildSite } from '../build/build-site.mjs';
 import { checkSite } from '../build/check-site.mjs';
 import { ensureInstalled } from '../install/install.mjs';
+import { runWithSetUpLock } from '../install/set-up-lock.mjs';
 import { ensureChromium, NO_BROWSER } from '../programs/chromium.mjs';
 import { ensureEtcd } from '../programs/etcd.mjs';
 import { ensureFaketime } from '../programs/faketime.mjs';
@@ -44,10 +45,15 @@ export async function prepareTests(tiers, isBrowserRequired) {
 
 /** @returns {Promise<Counts>} */
 export async function ensureSite() {
-  if ((await checkSite()) === 'fresh') return { passed: 0, failed: 0 };
-  const failure = await buildSite();
-  if (failure !== undefined) console.log(failure.message);
-  return once(failure === undefined);
+  const nothing = { passed: 0, failed: 0 };
+  // Tests call this in parallel, and need not wait for each other.
+  if ((await checkSite()) === 'fresh') return nothing;
+  return runWithSetUpLock(async () => {
+    if ((await checkSite()) === 'fresh') return nothing;
+    const failure = await buildSite();
+    if (failure !== undefined) console.log(failure.message);
+    return once(failure === undefined);
+  });
 }
 
 /**

@@ -9,9 +9,12 @@ import { isPosix, linkFolder } from '../support/platform.ts';
 import {
   checkout,
   installBundler,
+  installing,
   linkServerPackages,
   lock,
   offline,
+  replaceNpm,
+  runsAt,
   start,
   provideCheckout,
   writeFiles,
@@ -21,8 +24,6 @@ import {
 provideCheckout();
 
 const [START, HOST, TEST] = ['scripts/start.mjs', 'scripts/machine.mjs', 'scripts/test/test.mjs'];
-const installing = 'Installing packages (npm ci)\n';
-const runsAt = (port: number): string => `Whitewater runs at http://localhost:${port}/\n`;
 
 /** Writes a site and a command that are newer than their sources. */
 async function writeBuilds(): Promise<void> {
@@ -40,12 +41,6 @@ async function linkCommandPackages(): Promise<void> {
   for (const name of new Set(commandModules.map((path) => path.replace(/\/.*/, '')))) {
     await linkFolder(join(root, 'node_modules', name), join(checkout, 'node_modules', name));
   }
-}
-
-/** Returns the settings with which the scripts take this code for npm. */
-async function replaceNpm(code: string): Promise<NodeJS.ProcessEnv> {
-  await writeFiles({ 'npm-cli.js': `import fs from 'node:fs';\n${code}` });
-  return { npm_execpath: join(checkout, 'npm-cli.js') };
 }
 
 const workingNpm = `if (process.argv[2] === 'ci') {

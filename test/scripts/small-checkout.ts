@@ -1,16 +1,18 @@
 // A checkout with the real scripts, and with stand-ins for the sources and the packages.
-import { execFile } from 'node:child_process';
+import { type ChildProcess, execFile } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { cp, mkdir, realpath, rm, utimes, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
-import { afterEach, beforeEach, onTestFinished } from 'vitest';
+import { beforeEach, onTestFinished } from 'vitest';
 import { root } from '../../scripts/root.mjs';
 import { reservePorts } from '../support/free-ports.ts';
 import { linkFolder } from '../support/platform.ts';
 
 export const offline =
   'Packages are missing, and npm cannot reach its registry. Connect to the network, and try again.\n';
+export const installing = 'Installing packages (npm ci)\n';
+export const runsAt = (port: number): string => `Whitewater runs at http://localhost:${port}/\n`;
 
 // npm gives up on one package sooner than on hundreds. No cache has this version.
 const manifest = { type: 'module', devDependencies: { sirv: '0.0.0-missing' } };
@@ -23,13 +25,14 @@ export const checkout = join(folder, 'clone');
 
 /** Gives each test of the file a new checkout. */
 export function provideCheckout(): void {
-  beforeEach(async () => {
+  beforeEach(async (test) => {
+    // This runs after the commands of the test have ended.
+    test.onTestFinished(() => rm(folder, { recursive: true, maxRetries: 5 }));
     for (const path of ['bin', 'scripts', 'src/cli/page/serve-localhost.mjs']) {
       await cp(join(root, path), join(checkout, path), { recursive: true });
     }
     await writeFiles({ 'package.json': JSON.stringify(manifest), 'package-lock.json': lock });
   });
-  afterEach(() => rm(folder, { recursive: true, maxRetries: 5 }));
 }
 
 export async function writeFiles(files: Readonly<Record<string, string>>): Promise<void> {
@@ -37,6 +40,12 @@ export async function writeFiles(files: Readonly<Record<string, string>>): Promi
     await mkdir(dirname(join(checkout, path)), { recursive: true });
     await writeFile(join(checkout, path), text);
   }
+}
+
+/** Returns the settings with which the scripts take this code for npm. */
+export async function replaceNpm(code: string): Promise<NodeJS.ProcessEnv> {
+  await writeFiles({ 'npm-cli.js': `import fs from 'node:fs';\n${code}` });
+  return { npm_execpath: join(checkout, 'npm-cli.js') };
 }
 
 export async function linkServerPackages(): Promise<void> {
@@ -64,7 +73,10 @@ export async function writeStaleSite(): Promise<void> {
 
 export interface Started {
   readonly port: number;
+  readonly child: ChildProcess;
   readonly output: () => string;
+  /** The part of the output that went to standard error. */
+  readonly errors: () => string;
   readonly stop: () => Promise<void>;
   readonly ended: Promise<unknown>;
 }
@@ -84,17 +96,21 @@ export async function start(
     ...settings,
   };
   let output = '';
+  let errors = '';
   const child = execFile(process.execPath, [resolve(checkout, script), ...args], { cwd: folder, env });
   const collect = (text: string): void => {
     output += text;
   };
   child.stdout?.on('data', collect);
-  child.stderr?.on('data', collect);
+  child.stderr?.on('data', (text: string) => {
+    collect(text);
+    errors += text;
+  });
   const ended = new Promise((done) => child.on('close', (code) => done({ code, output })));
   const stop = async (): Promise<void> => {
     child.kill('SIGINT');
     await ended;
   };
   onTestFinished(stop);
-  return { port, output: () => output, stop, ended };
+  return { port, child, output: () => output, errors: () => errors, stop, ended };
 }

@@ -1,0 +1,166 @@
+// Lets one command at a time install or build in a checkout, because `npm ci` deletes the packages that another command uses.
+//
+// The holder listens on a local socket, and the others stay connected to it until it closes. The system closes that socket with its
+// process, and accepts connections for a suspended one. So the lock needs no time limit and no process ID.
+//
+// On Windows the socket is a named pipe, which only one process can create. Elsewhere it is a file, which a kill leaves behind. With a
+// fixed name, two commands could both find that file dead, and the second would remove the new socket of the first. So each socket
+// has a name of its own, and the lock is the folder around it. A command listens in a new folder, and renames that to the lock. The
+// system refuses the rename unless the lock is missing or empty, and only a dead socket is ever removed by another command.
+import { createHash } from 'node:crypto';
+import { once } from 'node:events';
+import { lstatSync, mkdtempSync, readdirSync, realpathSync, renameSync, rmdirSync, rmSync } from 'node:fs';
+import { connect, createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { isStopping, onStop, StoppedError } from '../programs/stop.mjs';
+import { root } from '../root.mjs';
+
+/** @typedef {() => void} Release */
+
+/**
+ * @typedef {object} Lock
+ * @property {() => Promise<Release>} take rejects with a code of `TAKEN` if another command was first
+ * @property {(onWait: () => void) => Promise<void>} wait resolves, or rejects with a code of `GONE`, when the holder has ended
+ */
+
+const TAKEN = ['EADDRINUSE', 'EEXIST', 'ENOTEMPTY'];
+const GONE = ['ECONNRESET', 'ENOENT', 'EPIPE'];
+
+/** A command also loses a try to each one that gets the lock before it. */
+const MAX_TRIES = 50;
+
+/** Node.js 20 cuts a longer path without an error. The limit of macOS is 104. */
+const MAX_SOCKET_PATH_BYTES = 100;
+
+/**
+ * Waits until no other command sets up this checkout, and keeps the others waiting during the work. If the lock cannot be had for any
+ * other reason, the work runs without it. Neither the work nor a program that it runs must ask for the lock.
+ *
+ * @template T
+ * @param {() => Promise<T>} work
+ * @returns {Promise<T>}
+ */
+export async function runWithSetUpLock(work) {
+  const release = (await waitForLock().catch(() => undefined)) ?? (() => undefined);
+  process.once('exit', release);
+  try {
+    if (isStopping()) throw new StoppedError();
+    return await work();
+  } finally {
+    process.off('exit', release);
+    release();
+  }
+}
+
+/** @returns {Promise<Release | undefined>} */
+async function waitForLock() {
+  const name = `whitewater-${createHash('sha256').update(realpathSync.native(root)).digest('hex').slice(0, 12)}`;
+  const lock = process.platform === 'win32' ? pipeLock(`\\\\.\\pipe\\${name}`) : folderLock(join(tmpdir(), name));
+  let hasWaited = false;
+  const announce = () => {
+    if (!hasWaited) console.error(`Waiting for another command that sets up ${root}. If it hangs, end that command.`);
+    hasWaited = true;
+  };
+  for (let tries = 0; tries < MAX_TRIES && !isStopping(); tries++) {
+    try {
+      return await lock.take();
+    } catch (error) {
+      if (!hasCode(error, TAKEN)) throw error;
+    }
+    try {
+      await lock.wait(announce);
+    } catch (error) {
+      if (!hasCode(error, GONE)) throw error;
+    }
+  }
+  return undefined;
+}
+
+/**
+ * @param {string} pipe
+ * @returns {Lock}
+ */
+function pipeLock(pipe) {
+  return { take: () => listen(pipe), wait: (onWait) => waitForClose(pipe, onWait) };
+}
+
+/**
+ * @param {string} folder
+ * @returns {Lock}
+ */
+function folderLock(folder) {
+  return {
+    async take() {
+      const own = mkdtempSync(folder);
+      const name = own.slice(folder.length);
+      /** @type {Release | undefined} */
+      let close;
+      try {
+        if (Buffer.byteLength(join(own, name)) > MAX_SOCKET_PATH_BYTES) throw new Error('The path is too long.');
+        close = await listen(join(own, name));
+        renameSync(own, folder);
+      } catch (error) {
+        close?.();
+        rmSync(own, { recursive: true });
+        throw error;
+      }
+      return () => {
+        try {
+          rmSync(join(folder, name));
+          rmdirSync(folder);
+        } catch {
+          // The next holder has filled the folder already, or a cleaner has removed it.
+        }
+        close();
+      };
+    },
+    async wait(onWait) {
+      if (lstatSync(folder).uid !== process.getuid?.()) throw new Error('The lock belongs to another user.');
+      for (const name of readdirSync(folder)) {
+        await waitForClose(join(folder, name), onWait).catch((/** @type {unknown} */ error) => {
+          if (!hasCode(error, ['ECONNREFUSED'])) throw error;
+          rmSync(join(folder, name));
+        });
+      }
+    },
+  };
+}
+
+/**
+ * Listens without keeping this process alive.
+ *
+ * @param {string} path
+ * @returns {Promise<Release>} closes the socket and its connections
+ */
+async function listen(path) {
+  /** @type {import('node:net').Socket[]} */
+  const waiting = [];
+  const server = createServer((socket) => waiting.push(socket.on('error', () => undefined).unref()));
+  server.on('error', () => undefined).unref();
+  await once(server.listen(path), 'listening');
+  return () => {
+    server.close();
+    for (const socket of waiting) socket.destroy();
+  };
+}
+
+/**
+ * Also ends if this process is stopping.
+ *
+ * @param {string} path
+ * @param {() => void} onConnect
+ */
+async function waitForClose(path, onConnect) {
+  const socket = connect(path, onConnect).resume();
+  onStop(() => socket.destroy());
+  await once(socket, 'close');
+}
+
+/**
+ * @param {unknown} error
+ * @param {readonly string[]} codes
+ */
+function hasCode(error, codes) {
+  return codes.includes(/** @type {NodeJS.ErrnoException} */ (error).code ?? '');
+}
