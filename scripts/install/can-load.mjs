@@ -1,10 +1,13 @@
 import { runProgram } from '../programs/run-program.mjs';
 
 // A killed npm also leaves empty files. Node.js loads them without an error, and the package then fails at its first use.
+// A file that NODE_OPTIONS preloads says nothing about the packages.
 const probe = `import { statSync } from 'node:fs';
 import { createRequire } from 'node:module';
+const { cache } = createRequire(import.meta.url);
+const preloaded = new Set(Object.keys(cache));
 for (const name of process.argv.slice(1)) if (Object.keys(await import(name)).length === 0) process.exit(1);
-const files = Object.keys(createRequire(import.meta.url).cache);
+const files = Object.keys(cache).filter((file) => !preloaded.has(file));
 process.exit(files.some((file) => statSync(file).size === 0) ? 1 : 0);`;
 
 /**

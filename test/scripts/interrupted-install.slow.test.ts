@@ -165,6 +165,20 @@ describe('npm start with a fresh site and packages that load', () => {
   });
 });
 
+it.each(['--require', '--import'])(
+  'npm start takes no empty file that %s preloads for a broken package',
+  async (flag) => {
+    await linkServerPackages();
+    await writeFiles({ 'empty.cjs': '' });
+    await writeBuilds();
+    const path = join(checkout, 'empty.cjs');
+    const name = JSON.stringify(flag === '--import' ? pathToFileURL(path).href : path);
+    const { port, output } = await start([], { NODE_OPTIONS: `${flag} ${name}` });
+    await expect.poll(output).not.toBe('');
+    expect(output()).toBe(runsAt(port));
+  },
+);
+
 describe('without a network', () => {
   const until = `${offline.trimEnd()} Until then`;
 
