@@ -193,6 +193,13 @@ it.each([
   expect(troubles[0]?.id).toBe('no-answer');
 });
 
+it('does not blame only the certificates for a failed handshake, because one side may not use TLS', () => {
+  const [trouble] = allTroubles(serverOf([{ type: 'unreachable', peer: 'b', reason: 'tls' }]));
+  expect(trouble?.steps.map(({ text }) => wordsOf(text))).toEqual([
+    'For b, check that both sides use TLS, and check the names, addresses, dates and CA of their certificates.',
+  ]);
+});
+
 it('still tells of a second founding after a restart', () => {
   const again: readonly Fact[] = [{ type: 'self', id: 'a' }, follows('b', 5), { type: 'starts', lastIndex: 0 }, leads];
   const troubles = allTroubles(serverOf([...again, { type: 'starts', lastIndex: 9 }, follows('c', 2)]));

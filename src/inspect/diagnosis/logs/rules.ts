@@ -232,7 +232,7 @@ const linkTexts: Readonly<Record<NetworkReason, readonly [why: Phrase, nextStep:
   ],
   tls: [
     say`: the TLS handshake failed`,
-    say`check the certificates of both sides: their names and addresses, their dates and their CA.`,
+    say`check that both sides use TLS, and check the names, addresses, dates and CA of their certificates.`,
   ],
   'other-cluster': [
     say`: they belong to different clusters`,
