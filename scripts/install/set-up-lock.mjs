@@ -21,7 +21,7 @@ import { root } from '../root.mjs';
 /**
  * @typedef {object} Lock
  * @property {() => Promise<Release>} take rejects with a code of `TAKEN` if another command was first
- * @property {(onWait: () => void) => Promise<void>} wait resolves, or rejects with a code of `GONE`, when the holder has ended
+ * @property {(onWait: () => void) => Promise<void>} wait resolves, or rejects with a code of `GONE`, when there is no holder
  */
 
 const TAKEN = ['EADDRINUSE', 'EEXIST', 'ENOTEMPTY'];
@@ -63,15 +63,16 @@ async function waitForLock() {
     hasWaited = true;
   };
   for (let tries = 0; tries < MAX_TRIES && !isStopping(); tries++) {
-    try {
-      return await lock.take();
-    } catch (error) {
-      if (!hasCode(error, TAKEN)) throw error;
-    }
+    // The wait comes first, because Wine 8 lets a second process create the same pipe.
     try {
       await lock.wait(announce);
     } catch (error) {
       if (!hasCode(error, GONE)) throw error;
+    }
+    try {
+      return await lock.take();
+    } catch (error) {
+      if (!hasCode(error, TAKEN)) throw error;
     }
   }
   return undefined;
