@@ -9,7 +9,8 @@
 // system refuses the rename unless the lock is missing or empty, and only a dead socket is ever removed by another command.
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { lstatSync, mkdtempSync, readdirSync, realpathSync, renameSync, rmdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, realpathSync, renameSync, rmdirSync, unlinkSync } from 'node:fs';
+import { lstat } from 'node:fs/promises';
 import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -24,18 +25,21 @@ import { root } from '../root.mjs';
  * @property {(onWait: () => void) => Promise<void>} wait resolves, or rejects with a code of `GONE`, when there is no holder
  */
 
+const WAITING =
+  'Waiting for another command to set up the packages and the site of this checkout. End that command if it hangs.';
+
 const TAKEN = ['EADDRINUSE', 'EEXIST', 'ENOTEMPTY'];
 const GONE = ['ECONNRESET', 'ENOENT', 'EPIPE'];
 
-/** A command also loses a try to each one that gets the lock before it. */
+/** Ends a failure that repeats. It is generous, because each command that gets the lock first costs a try too. */
 const MAX_TRIES = 50;
 
-/** Node.js 20 cuts a longer path without an error. The limit of macOS is 104. */
+/** Node.js 20 cuts a longer path without an error. The limit of macOS is 104 bytes. */
 const MAX_SOCKET_PATH_BYTES = 100;
 
 /**
  * Waits until no other command sets up this checkout, and keeps the others waiting during the work. If the lock cannot be had for any
- * other reason, the work runs without it. Neither the work nor a program that it runs must ask for the lock.
+ * other reason, the work runs without it. The work and its child processes must not ask for the lock, because they would wait forever.
  *
  * @template T
  * @param {() => Promise<T>} work
@@ -59,7 +63,7 @@ async function waitForLock() {
   const lock = process.platform === 'win32' ? pipeLock(`\\\\.\\pipe\\${name}`) : folderLock(join(tmpdir(), name));
   let hasWaited = false;
   const announce = () => {
-    if (!hasWaited) console.error(`Waiting for another command that sets up ${root}. If it hangs, end that command.`);
+    if (!hasWaited) console.error(WAITING);
     hasWaited = true;
   };
   for (let tries = 0; tries < MAX_TRIES && !isStopping(); tries++) {
@@ -87,6 +91,9 @@ function pipeLock(pipe) {
 }
 
 /**
+ * Use neither `lstatSync` nor `rmSync` on a socket. Node.js 20 keeps the last result, and its next import then resolves no links, which
+ * breaks the packages of pnpm.
+ *
  * @param {string} folder
  * @returns {Lock}
  */
@@ -103,12 +110,12 @@ function folderLock(folder) {
         renameSync(own, folder);
       } catch (error) {
         close?.();
-        rmSync(own, { recursive: true });
+        rmdirSync(own);
         throw error;
       }
       return () => {
         try {
-          rmSync(join(folder, name));
+          unlinkSync(join(folder, name));
           rmdirSync(folder);
         } catch {
           // The next holder has filled the folder already, or a cleaner has removed it.
@@ -117,11 +124,12 @@ function folderLock(folder) {
       };
     },
     async wait(onWait) {
-      if (lstatSync(folder).uid !== process.getuid?.()) throw new Error('The lock belongs to another user.');
+      const found = await lstat(folder);
+      if (!found.isDirectory() || found.uid !== process.getuid?.()) throw new Error('The lock is not ours.');
       for (const name of readdirSync(folder)) {
         await waitForClose(join(folder, name), onWait).catch((/** @type {unknown} */ error) => {
           if (!hasCode(error, ['ECONNREFUSED'])) throw error;
-          rmSync(join(folder, name));
+          unlinkSync(join(folder, name));
         });
       }
     },

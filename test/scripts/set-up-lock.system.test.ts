@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
-import { chown, cp, mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { join, sep } from 'node:path';
+import { chown, cp, mkdir, mkdtemp, readdir, readFile, rm, utimes, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { root } from '../../scripts/root.mjs';
@@ -22,7 +22,8 @@ provideCheckout();
 
 const [START, HOST, TEST] = ['scripts/start.mjs', 'scripts/machine.mjs', 'scripts/test/test.mjs'];
 const building = 'Building the site (vite build)\n';
-const waiting = `Waiting for another command that sets up ${checkout}${sep}. If it hangs, end that command.\n`;
+const waiting =
+  'Waiting for another command to set up the packages and the site of this checkout. End that command if it hangs.\n';
 
 /** The commands' folder for temporary files. One below `folder` would be too long for a socket. */
 let temporary = '';
@@ -180,6 +181,32 @@ describe('the commands of a checkout', () => {
     expect(await readdir(temporary)).toEqual([]);
   });
 
+  it('npm start keeps the lock until it has loaded its server', async () => {
+    await installBundler('', bundler);
+    await rm(join(checkout, 'node_modules/sirv'));
+    await writeFiles({
+      'node_modules/sirv/package.json': '{ "main": "a.mjs" }',
+      'node_modules/sirv/a.mjs': `import fs from 'node:fs';
+        export default () => undefined;
+        if (process.argv[1].endsWith('start.mjs')) { ${pauseAt('load')} }`,
+    });
+    await allow('build');
+    await runUntil(START, 'build load');
+    await runUntilWaiting(TEST);
+  });
+
+  it('npm start loads packages that are links, as those of pnpm are, after a kill of a holder', async () => {
+    await installBundler('', bundler);
+    const holder = await runUntil(TEST, 'build');
+    holder.child.kill('SIGKILL');
+    await holder.ended;
+    await writeFiles({ 'dist/index.html': 'built' });
+    await utimes(join(checkout, 'dist/index.html'), new Date(), new Date(Date.now() + 60_000));
+    const server = await run(START);
+    await expect.poll(server.output).not.toBe('');
+    expect(server.output()).toBe(runsAt(server.port));
+  });
+
   it('npm start serves, and says nothing of a lock that cannot be had', async () => {
     await allow('install', 'build');
     const server = await start([], { ...settings, TMPDIR: join(temporary, 'missing') });
@@ -252,7 +279,7 @@ describe('the lock', () => {
     const link = join(folder, 'link');
     await linkFolder(checkout, link);
     await ask(holds);
-    await ask(waiting.replace(checkout, link), { NODE_OPTIONS: '--preserve-symlinks --preserve-symlinks-main' }, link);
+    await ask(waiting, { NODE_OPTIONS: '--preserve-symlinks --preserve-symlinks-main' }, link);
   });
 
   it('keeps no holder alive, although another command waits', async () => {
@@ -274,7 +301,8 @@ describe('the lock', () => {
       onTestFinished(() => kill(holder));
       const waiter = await ask(waiting);
       await kill(holder);
-      await finish(waiter, waiting + holds);
+      await expect.poll(waiter.output).toBe(waiting + holds);
+      await ask(waiting);
     });
 
     it('ends the wait of a command that finishes its work before it exits, as a benchmark does', async () => {
@@ -303,13 +331,11 @@ describe('the lock', () => {
 
     it('is not taken from its new holder by a command that had found the same dead socket', async () => {
       await kill(await ask(holds));
-      const slowRemoval = await preload(`const { rmSync } = fs;
-        fs.rmSync = (path, options) => {
-          if (fs.lstatSync(path).isSocket()) {
-            fs.writeFileSync('found', '');
-            while (!fs.existsSync('taken')) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
-          }
-          rmSync(path, options);
+      const slowRemoval = await preload(`const { unlinkSync } = fs;
+        fs.unlinkSync = (path) => {
+          fs.writeFileSync('found', '');
+          while (!fs.existsSync('taken')) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
+          unlinkSync(path);
         }`);
       const late = await start([], { TMPDIR: temporary, ...slowRemoval }, 'hold.mjs');
       onTestFinished(() => kill(late));
@@ -342,13 +368,15 @@ describe('the lock', () => {
       expect(await readdir(temporary, { recursive: true })).toHaveLength(1);
     });
 
-    it('is left out without a word if a file has its name', async () => {
+    it.each(['file', 'link'])('is left out without a word if a %s has its name', async (kind) => {
       const holder = await ask(holds);
       const path = await findLock();
       await finish(holder, holds);
-      await writeFile(path, 'not ours');
+      if (kind === 'link') await linkFolder(checkout, path);
+      const file = kind === 'link' ? join(path, 'notes.txt') : path;
+      await writeFile(file, 'not ours');
       await finish(await ask(holds), holds);
-      expect(await readFile(await findLock(), 'utf8')).toBe('not ours');
+      expect(await readFile(file, 'utf8')).toBe('not ours');
     });
 
     it.runIf(process.getuid?.() === 0)('is left out without a word if it belongs to another user', async () => {
