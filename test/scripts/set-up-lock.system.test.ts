@@ -372,7 +372,7 @@ describe('the lock', () => {
       const holder = await ask(holds);
       const path = await findLock();
       await finish(holder, holds);
-      if (kind === 'link') await linkFolder(checkout, path);
+      if (kind === 'link') await linkFolder(await mkdtemp(join(folder, 'notes-')), path);
       const file = kind === 'link' ? join(path, 'notes.txt') : path;
       await writeFile(file, 'not ours');
       await finish(await ask(holds), holds);
