@@ -232,12 +232,14 @@ describe.each([
       { x: x + 1.4 * width, y: y - 10 },
     ];
     await draw(path, 'Cut off n1');
-    const lines = await page
-      .locator('.gesture .cut-line')
-      .evaluateAll((all) => all.map((one) => one.getBoundingClientRect().toJSON() as DOMRect));
-    expect(
-      lines.map(({ left, right }) => (right < x - width ? 'left' : left > x + width ? 'right' : 'across')),
-    ).toEqual(['left', 'right']);
+    const placeLines = async () => {
+      const lines = await page
+        .locator('.gesture .cut-line')
+        .evaluateAll((all) => all.map((one) => one.getBoundingClientRect().toJSON() as DOMRect));
+      return lines.map(({ left, right }) => (right < x - width ? 'left' : left > x + width ? 'right' : 'across'));
+    };
+    // The first half of the V has the same label, and the page may not have drawn the second yet.
+    await expect.poll(placeLines).toEqual(['left', 'right']);
     await hand.up();
     await expect.poll(async () => (await listCuts(page)).filter((link) => link.includes('n1'))).toHaveLength(8);
   });
