@@ -262,7 +262,7 @@ describe('the lock', () => {
     const commands = [await ask(holds), await ask(waiting), await ask(waiting), await ask(waiting)];
     const findHolders = (): Started[] =>
       commands.filter(({ child, output }) => !child.killed && output().endsWith(holds));
-    for (let turn = 0; turn < commands.length; turn++) {
+    while (commands.some(({ child }) => !child.killed)) {
       await expect.poll(findHolders).toHaveLength(1);
       await Promise.all(findHolders().map(kill));
     }
