@@ -272,3 +272,5 @@ export function proveToken(token: string, side: 'page' | 'node', attempt: Attach
   const text = JSON.stringify([side, node, pageNonce, nodeNonce]);
   return bytesToHex(hmac(sha256, encoder.encode(token), encoder.encode(text)));
 }
+
+export const NO_CUTS_AT_START = 'A real node cannot start with cut links. Start it, and then cut them.';

@@ -1,11 +1,21 @@
 import { randomBytes } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { NodeAddress, UnsupportedCommands } from '../../adapter/protocol/attach-protocol.ts';
+import {
+  NO_CUTS_AT_START,
+  type NodeAddress,
+  type UnsupportedCommands,
+} from '../../adapter/protocol/attach-protocol.ts';
 import { parseRaftLine } from '../systems/etcd/raft-line.ts';
 import type { MembershipChange } from '../../core/raft/membership-change.ts';
 import type { NodeId } from '../../core/raft/types.ts';
-import { type Action, type DirectedLink, isProcessAction, type LinkQuality } from '../../core/timeline/run/action.ts';
+import {
+  type Action,
+  type DirectedLink,
+  isProcessAction,
+  type LinkQuality,
+  startsWithCuts,
+} from '../../core/timeline/run/action.ts';
 import type { RunConfig } from '../../core/timeline/run/run.ts';
 import { nextNode, nodeIds, numberOf } from '../../core/timeline/run/world.ts';
 import { outgoingLinks } from '../../adapter/server/api/attachable-cluster-node.ts';
@@ -334,6 +344,7 @@ export class LocalEtcdCluster implements EtcdCluster {
     const own = outgoingLinks(through);
     switch (action.type) {
       case 'start-node':
+        if (startsWithCuts(action)) throw new Error(NO_CUTS_AT_START);
         return this.#prepareNode(action.node);
       case 'cut':
       case 'heal':

@@ -63,8 +63,9 @@ export interface ClusterControl extends ScreenControl {
 
   /**
    * Adds a node to the cluster, as a voter unless `voter` is false. Without a name, starts a new node, in `region` if
-   * that is given. Resolves to its name. This and the next six methods resolve when the leader has the new
-   * configuration in its log, before that is committed.
+   * that is given. With `keepsSides`, a simulated one starts on the leader's side of a partition, unless a region is
+   * cut off. Resolves to its name. This and the next six methods resolve when the leader has the new configuration in
+   * its log, before that is committed.
    */
   addNode(options?: AddOptions): Promise<NodeId>;
   /** The removed node learns of it when it next asks for votes (thesis §4.2.3). */

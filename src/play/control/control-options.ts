@@ -22,6 +22,8 @@ export interface AddOptions extends ForceOptions {
   readonly voter?: boolean;
   /** The region of a new node. Left out: the region in use that has the fewest nodes. */
   readonly region?: string;
+  /** A new node starts on the leader's side of a partition. No effect on a real cluster, or while a region is cut off. */
+  readonly keepsSides?: boolean;
 }
 
 export interface ChangeMembersOptions extends ForceOptions {

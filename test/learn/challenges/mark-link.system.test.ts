@@ -102,6 +102,16 @@ it('names a cut of several pairs', async () => {
   });
 });
 
+it('gives no cut for free with the start of a node', async () => {
+  const yaml = `${head}goal: n2 down\nallow: [members, kill]`;
+  const kill: Action = { type: 'kill', node: 'n2' };
+  expect(await markActions(yaml, [{ type: 'start-node', node: 'n4' }, kill])).toMatchObject({ result: 'solved' });
+  expect(await markActions(yaml, [{ type: 'start-node', node: 'n4', cutFrom: ['n1'] }, kill])).toMatchObject({
+    result: 'unsolved',
+    description: 'The link starts n4 with cut links, which is not a move.',
+  });
+});
+
 it('leaves out an action inside the start', async () => {
   const marked = await markActions(`${head}goal: two leaders`, [{ type: 'isolate', node: 'n1' }], 1);
   expect(marked).toMatchObject({

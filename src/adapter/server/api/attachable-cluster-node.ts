@@ -1,9 +1,9 @@
-import type { NodeAddress, UnsupportedCommands } from '../../protocol/attach-protocol.ts';
+import { NO_CUTS_AT_START, type NodeAddress, type UnsupportedCommands } from '../../protocol/attach-protocol.ts';
 import type { NodeEnvelope } from '../../../core/driver/node-event-loop.ts';
 import { stateReportOf } from '../../../core/driver/state-report.ts';
 import type { ClientRead, ClientRequest } from '../../../core/kv/client-message.ts';
 import { type NodeId, membersOf } from '../../../core/raft/types.ts';
-import { type Action, type DirectedLink, isProcessAction } from '../../../core/timeline/run/action.ts';
+import { type Action, type DirectedLink, isProcessAction, startsWithCuts } from '../../../core/timeline/run/action.ts';
 import { refusalSentence } from '../../../core/timeline/describe/describe-membership.ts';
 import type { NodeStateReport, TimelineEvent } from '../../../core/timeline/events/event.ts';
 import type { RunConfig } from '../../../core/timeline/run/run.ts';
@@ -158,6 +158,7 @@ export class AttachableClusterNode implements AttachableNode {
     const node = this.#node;
     switch (action.type) {
       case 'start-node':
+        if (startsWithCuts(action)) throw new CommandRefusedError(NO_CUTS_AT_START);
         return this.#supervise('start', action.node);
       case 'time-out-now':
         this.#checkIsThisNode(action.node);

@@ -238,7 +238,17 @@ function withoutUnknownNodes(run: Run): Run {
 type Rename = (node: NodeId) => NodeId | undefined;
 
 /** The fields of actions that hold names of nodes. */
-const NODE_FIELDS: ReadonlySet<string> = new Set(['node', 'actor', 'from', 'to', 'with', 'nodes', 'voters', 'groups']);
+const NODE_FIELDS: ReadonlySet<string> = new Set([
+  'node',
+  'actor',
+  'from',
+  'to',
+  'with',
+  'nodes',
+  'voters',
+  'groups',
+  'cutFrom',
+]);
 
 /** Renames the nodes of any action by the names of its fields, and removes removed nodes. Returns undefined if none is left. */
 function renamedAction(action: Action, rename: Rename): Action | undefined {

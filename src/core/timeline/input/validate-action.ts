@@ -86,9 +86,11 @@ export function cannotStart(node: NodeId, nodes: readonly NodeId[]): string | un
 function nodesOf(action: Action): readonly NodeId[] {
   switch (action.type) {
     case 'start-node':
+      // The new node is not there yet.
+      return action.cutFrom ?? [];
     case 'change-message':
     case 'deliver':
-      // A new node is not there yet, and clients are no nodes.
+      // Clients are no nodes.
       return [];
     case 'swap-disks':
       return [action.node, action.with];

@@ -130,8 +130,8 @@ export type Action =
   | { readonly type: 'snapshot'; readonly node: NodeId }
   /** Only in the exam: the node's service reads on. With `holdAfter`, it is held after so many more entries or snapshots. */
   | { readonly type: 'set-service'; readonly node: NodeId; readonly holdAfter?: number }
-  /** Starts a machine with a new name. It is not a member until a leader adds it. */
-  | { readonly type: 'start-node'; readonly node: NodeId }
+  /** Starts a machine with a new name. It is not a member until a leader adds it. Its links with `cutFrom` are cut both ways. */
+  | { readonly type: 'start-node'; readonly node: NodeId; readonly cutFrom?: readonly NodeId[] }
   /** `from`, if it is the leader, changes the membership (§6). */
   | { readonly type: 'change-membership'; readonly from: NodeId; readonly change: MembershipChange }
   /** Moves a node, or all clients if `actor` is `clients`, to a region of the table. Messages in flight keep their time. */
@@ -251,4 +251,8 @@ export function isByMachine(action: Action): boolean {
 export interface TimedAction {
   readonly atUs: number;
   readonly action: Action;
+}
+
+export function startsWithCuts(action: Action): boolean {
+  return action.type === 'start-node' && (action.cutFrom ?? []).length > 0;
 }

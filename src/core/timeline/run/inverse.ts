@@ -1,7 +1,7 @@
 import { assertUnreachable, type NodeId } from '../../raft/types.ts';
 import { regionOf } from '../regions/regions.ts';
 import type { Action, DirectedLink, LinkQuality, Timing } from './action.ts';
-import { linksAmong, linksOfKeys, replacedBy, sameQuality } from './links.ts';
+import { linksAmong, linksBetween, linksOfKeys, replacedBy, sameQuality, sideOf } from './links.ts';
 import { changeWorld, isSameData, noDelay, settingsOfLink, type World } from './world.ts';
 
 /**
@@ -80,6 +80,34 @@ export function inverseOf(world: World, action: Action, atUs: number): readonly 
     default:
       return assertUnreachable(action);
   }
+}
+
+/** The inverses of several steps, from the last step to the first. */
+export type Inverses = readonly (readonly Action[])[];
+
+/**
+ * Extends the inverses of the steps before `start`, so that they also heal the cuts with which that node starts.
+ *
+ * Those cuts belong to the faults that made the sides, but the inverses of these faults were planned before the node existed. So this
+ * plays them on `world`, which lacks the node. The first inverse that connects a node of `cutFrom` with the new node's side also
+ * heals its links with the new node.
+ */
+export function extendInverses(
+  inverses: Inverses,
+  world: World,
+  { node, cutFrom = [] }: Extract<Action, { readonly type: 'start-node' }>,
+  atUs: number,
+): Inverses {
+  let [undone, apart] = [world, cutFrom];
+  const extend = (action: Action): Action => {
+    if (apart.length === 0) return action;
+    undone = changeWorld(undone, action, atUs);
+    if (action.type !== 'heal' || action.links === undefined) return action;
+    const joined = apart.filter((id) => sideOf(undone, id).some((other) => !cutFrom.includes(other)));
+    apart = apart.filter((id) => !joined.includes(id));
+    return { ...action, links: [...action.links, ...linksBetween(node, joined)] };
+  };
+  return inverses.map((inverse) => inverse.map(extend));
 }
 
 /**

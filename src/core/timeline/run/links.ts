@@ -24,6 +24,26 @@ export function linksAmong(nodes: readonly NodeId[]): readonly DirectedLink[] {
   return nodes.flatMap((from) => nodes.filter((to) => to !== from).map((to) => ({ from, to })));
 }
 
+/** Both directions of the links between a node and each of the others. */
+export function linksBetween(node: NodeId, others: readonly NodeId[]): readonly DirectedLink[] {
+  return others.flatMap((other) => [
+    { from: node, to: other },
+    { from: other, to: node },
+  ]);
+}
+
+/** The node that all links start or end at. Undefined for the links of a single pair, because they have two. */
+export function findCommonEnd(links: readonly DirectedLink[]): NodeId | undefined {
+  const ends = links[0] === undefined ? [] : [links[0].from, links[0].to];
+  const [only, other] = ends.filter((id) => links.every(({ from, to }) => from === id || to === id));
+  return other === undefined ? only : undefined;
+}
+
+/** The number of links, if both directions count as one. */
+export function countPairs(links: readonly DirectedLink[]): number {
+  return new Set(links.map(({ from, to }) => [from, to].sort().join(' '))).size;
+}
+
 export function linksOfKeys(keys: readonly string[]): readonly DirectedLink[] {
   return keys.map((key) => {
     const [from = '', to = ''] = key.split('>');
@@ -43,6 +63,16 @@ export function sidesOf(world: CutNetwork): readonly (readonly NodeId[])[] {
   const known = knownSides.get(world) ?? findSides(world);
   knownSides.set(world, known);
   return known;
+}
+
+/** The side that has the node. Empty if the node does not exist. */
+export function sideOf(world: CutNetwork, node: NodeId): readonly NodeId[] {
+  return sidesOf(world).find((side) => side.includes(node)) ?? [];
+}
+
+/** Returns true if there are other nodes, and no message passes between them and this one. */
+export function isAlone(world: CutNetwork, node: NodeId): boolean {
+  return world.nodes.length > 1 && sideOf(world, node).length === 1;
 }
 
 function findSides({ nodes, cuts }: CutNetwork): readonly (readonly NodeId[])[] {
@@ -131,6 +161,19 @@ export function linkState(world: LinkTroubles, from: NodeId, to: NodeId, nowUs: 
   if (heldUntilUs(world, linkKey(from, to), nowUs) > nowUs) return 'clogged';
   if (world.flaps[linkKey(from, to)] === undefined) return undefined;
   return isFlappedDown(world, linkKey(from, to), nowUs) ? 'flapped-down' : 'flapping';
+}
+
+/** The links on which a heal ends a cut, a clog or flapping. Undefined means all links. */
+export function listHealable(
+  world: LinkTroubles & Pick<CutNetwork, 'cuts'>,
+  links: readonly DirectedLink[] | undefined,
+  atUs: number,
+): readonly DirectedLink[] {
+  const named =
+    links ?? linksOfKeys([...new Set([...world.cuts, ...Object.keys(world.clogs), ...Object.keys(world.flaps)])]);
+  return named.filter(
+    ({ from, to }) => world.cuts.has(linkKey(from, to)) || linkState(world, from, to, atUs) !== undefined,
+  );
 }
 
 /** Clogs the links for `forMs`; 0 ends their clogs. */

@@ -30,18 +30,20 @@ export function reconnectRegion(world: World, region: string): Action {
 
 /** The cuts that keep regions cut off after these actions have started new nodes. */
 export function planCutsOfNewNodes(world: World, starts: readonly Action[]): readonly Action[] {
-  const { regions, cuts } = world;
-  if (regions === undefined || starts.length === 0) return [];
+  if (starts.length === 0) return [];
   const grown = starts.reduce((before, start) => changeWorld(before, start, 0), world);
-  const used = new Set([...Object.values(regions.nodes), regions.clients]);
-  const planned = new Set(cuts);
-  return [...used]
-    .filter((region) => isRegionCutOff(world, region))
-    .flatMap((region): Action[] => {
-      const links = linksAcross(grown, region).filter(({ from, to }) => !planned.has(linkKey(from, to)));
-      for (const { from, to } of links) planned.add(linkKey(from, to));
-      return links.length === 0 ? [] : [{ type: 'cut', links, region }];
-    });
+  const planned = new Set(world.cuts);
+  return listCutOffRegions(world).flatMap((region): Action[] => {
+    const links = linksAcross(grown, region).filter(({ from, to }) => !planned.has(linkKey(from, to)));
+    for (const { from, to } of links) planned.add(linkKey(from, to));
+    return links.length === 0 ? [] : [{ type: 'cut', links, region }];
+  });
+}
+
+export function listCutOffRegions(world: World): readonly string[] {
+  const { regions } = world;
+  const used = regions === undefined ? [] : [...Object.values(regions.nodes), regions.clients];
+  return [...new Set(used)].filter((region) => isRegionCutOff(world, region));
 }
 
 export function isRegionCutOff(world: World, region: string): boolean {

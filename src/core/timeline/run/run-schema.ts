@@ -299,10 +299,8 @@ export const actionSchema: v.GenericSchema<unknown, Action> = v.variant(
   [
     strictOf('kill', { node, reason: v.exactOptional(v.literal('removed', 'must be "removed"')) }),
     v.strictObject({ type: v.picklist(['revive', 'restart', 'pause', 'resume']), node }, object),
-    v.strictObject(
-      { type: v.picklist(['time-out-now', 'heartbeat', 'isolate', 'snapshot', 'start-node']), node },
-      object,
-    ),
+    v.strictObject({ type: v.picklist(['time-out-now', 'heartbeat', 'isolate', 'snapshot']), node }, object),
+    strictOf('start-node', { node, cutFrom: v.exactOptional(nodes) }),
     v.strictObject({ type: v.picklist(['copy-disk', 'restore-copy', 'empty-disk']), node }, object),
     strictOf('transfer', { from: node, to: node }),
     strictOf('change-membership', { from: node, change: membershipChangeSchema }),

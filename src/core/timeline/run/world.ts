@@ -16,6 +16,7 @@ import {
   CLIENTS,
   linkKey,
   linksAmong,
+  linksBetween,
   type LinkTroubles,
   microseconds,
   sameQuality,
@@ -307,7 +308,7 @@ export function changeWorld(world: World, action: Action, atUs: number): World {
     case 'jump-clock':
       return withClocks(world, action.nodes, (clock) => clockAhead(clock, Math.round(action.byMs * 1_000), atUs));
     case 'start-node':
-      return withNewMachine(world, action.node, atUs);
+      return withNewMachine(world, action, atUs);
     case 'set-load':
       return isSameData(world.load, action.load) ? world : { ...world, load: action.load };
     case 'change-message':
@@ -402,12 +403,17 @@ export function isSameData(one: unknown, other: unknown): boolean {
   );
 }
 
-function withNewMachine(world: World, node: NodeId, atUs: number): World {
+function withNewMachine(
+  world: World,
+  { node, cutFrom = [] }: Extract<Action, { readonly type: 'start-node' }>,
+  atUs: number,
+): World {
   if (world.machines[node] !== undefined) return world;
   const machine = newMachine(node, world.newDisk, world.newTiming, atUs);
   const nodes = [...world.nodes, node].sort((one, other) => numberOf(one) - numberOf(other));
   const regions = world.regions && placeNodes(world.regions, nodes);
-  return { ...world, nodes, regions, machines: { ...world.machines, [node]: machine } };
+  const cuts = new Set([...world.cuts, ...linksBetween(node, cutFrom).map(({ from, to }) => linkKey(from, to))]);
+  return withCuts({ ...world, nodes, regions, machines: { ...world.machines, [node]: machine } }, cuts);
 }
 
 /** The world without that machine and its links. */

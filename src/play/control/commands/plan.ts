@@ -12,7 +12,7 @@ import { NO_LEADER_TO_CHANGE, NO_LEADER_TO_TRANSFER } from '../cluster-error.ts'
 import type { RealTime } from '../real-status.ts';
 import type { ClusterCommand } from './command.ts';
 import { planMove } from './plan-move.ts';
-import { type NodeSetup, planStarts } from './plan-starts.ts';
+import { describeJoinedSides, type NodeSetup, planStarts } from './plan-starts.ts';
 import { planSeveral } from './several-nodes.ts';
 
 /** The cluster at the moment of a command. */
@@ -69,8 +69,12 @@ function draftPlan(command: ClusterCommand, context: PlanContext): Plan {
   const leader = leaderOf(view);
   // Without a leader, `findRefusal` refuses the actions that have a `from`.
   const from = leader ?? 'n1';
-  const planChange = (change: MembershipChange): Plan =>
-    act(...planStarts(world, change, context.setup), { type: 'change-membership', from, change });
+  const planChange = (change: MembershipChange): Plan => {
+    // A real node starts without cuts.
+    const starts = planStarts(world, change, from, { ...context.setup, ...(real && { keepsSides: false }) });
+    const answer = describeJoinedSides(world, starts);
+    return { ...act(...starts, { type: 'change-membership', from, change }), ...(answer !== undefined && { answer }) };
+  };
   switch (command.type) {
     case 'action':
       return planAction(command.action, world, real);

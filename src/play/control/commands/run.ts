@@ -14,6 +14,7 @@ import { describeChange } from '../../../core/timeline/describe/describe-members
 import type { TimelineEvent } from '../../../core/timeline/events/event.ts';
 import { listWaiting } from '../../../core/timeline/input/moves.ts';
 import { quoteWord } from './arguments.ts';
+import type { CarriedOut } from './carried-out.ts';
 import { commandRecords, groupCommands, listMeanings } from './catalog.ts';
 import type { Command } from './command.ts';
 import { readPresent } from './read-present.ts';
@@ -62,14 +63,16 @@ export async function runCommand(
       return `Leadership transfer to ${command.to} started.${await warnOfTarget(control, command.to)}`;
     case 'add-node': {
       const { voter, force = false } = command;
-      const added = nodeAddedBy(await control.carryOut(command));
-      return voter && !force
-        ? `The leader adds ${added}. It becomes a voter once it has caught up.`
-        : `The leader adds ${added} as a ${voter ? 'voter' : 'learner'}.`;
+      const done = await control.carryOut(command);
+      const added = nodeAddedBy(done);
+      const started =
+        voter && !force
+          ? `The leader adds ${added}. It becomes a voter once it has caught up.`
+          : `The leader adds ${added} as a ${voter ? 'voter' : 'learner'}.`;
+      return withAnswer(started, done);
     }
     case 'membership':
-      await control.carryOut(command);
-      return membershipStarted(command.change);
+      return withAnswer(membershipStarted(command.change), await control.carryOut(command));
     case 'play':
       await control.play();
       return (await isReal(control)) ? 'The view continues.' : 'The clock runs.';
@@ -124,6 +127,10 @@ export async function runCommand(
     default:
       return assertUnreachable(command);
   }
+}
+
+function withAnswer(sentence: string, { answer }: CarriedOut): string {
+  return answer === undefined ? sentence : `${sentence} ${answer}`;
 }
 
 async function deliverAll(control: ClusterControl): Promise<string> {

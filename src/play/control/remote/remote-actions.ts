@@ -1,10 +1,10 @@
 import { NOT_BY_HAND } from '../../../core/timeline/input/not-by-hand.ts';
 import type { NodeId } from '../../../core/raft/types.ts';
-import { type Action, isProcessAction } from '../../../core/timeline/run/action.ts';
+import { type Action, isProcessAction, startsWithCuts } from '../../../core/timeline/run/action.ts';
 import { CLIENTS } from '../../../core/timeline/run/links.ts';
 import type { World } from '../../../core/timeline/run/world.ts';
 import { ClusterError } from '../cluster-error.ts';
-import { createNonce, type UnsupportedCommands } from '../../../adapter/protocol/attach-protocol.ts';
+import { createNonce, NO_CUTS_AT_START, type UnsupportedCommands } from '../../../adapter/protocol/attach-protocol.ts';
 import type { HostedLink } from './hosted-link.ts';
 import type { RemoteMember } from './remote-member.ts';
 import type { RemoteNodes } from './remote-nodes.ts';
@@ -37,7 +37,7 @@ function unsupportedKind(action: Action, unsupported: UnsupportedCommands): stri
   }
   switch (action.type) {
     case 'start-node':
-      return unsupported.starts;
+      return unsupported.starts ?? (startsWithCuts(action) ? NO_CUTS_AT_START : undefined);
     case 'cut':
     case 'heal':
     case 'isolate':

@@ -2,7 +2,7 @@ import type { NodeId } from '../../../core/raft/types.ts';
 import { addedBy } from '../../../core/timeline/view/membership.ts';
 import { type Action, isByMachine, type TimedAction } from '../../../core/timeline/run/action.ts';
 import { MAX_ACTIONS, type Run, RUN_VERSION, type RunConfig } from '../../../core/timeline/run/run.ts';
-import { inverseOf } from '../../../core/timeline/run/inverse.ts';
+import { extendInverses, inverseOf, type Inverses } from '../../../core/timeline/run/inverse.ts';
 import { changeWorld, initialWorld, type World } from '../../../core/timeline/run/world.ts';
 import { waitOfMove } from '../../../core/timeline/run/waiting.ts';
 import { ClusterError } from '../cluster-error.ts';
@@ -74,6 +74,7 @@ export class ActionLog {
       const earlierUs = this.#move.atUs === atUs ? this.#move.waitUs : 0;
       this.#move = { atUs, waitUs: Math.max(earlierUs, waitOfMove(action, this.#world, this.config)) };
     }
+    if (action.type === 'start-node') this.undo.replaceInverses((all) => extendInverses(all, before, action, atUs));
     if (mark?.undoes !== undefined) this.undo.removeFrom(mark.undoes);
     // An inverse would be one more move.
     else if (isMove) this.undo.push({ atUs, action, inverse: [], position }, isJoined);
@@ -193,6 +194,13 @@ export class UndoStack {
       if (action?.type === 'start-node' && added.includes(action.node)) first = place;
       else if (action === undefined || !isSetupOf(added, action)) return all.splice(first);
     }
+  }
+
+  /** `replace` gets and returns the inverses in the order in which they would be done. */
+  replaceInverses(replace: (inverses: Inverses) => Inverses): void {
+    const all = this.#undoables;
+    const inverses = [...replace(all.map(({ inverse }) => inverse).reverse())].reverse();
+    for (const [place, one] of all.entries()) all[place] = { ...one, inverse: inverses[place] ?? one.inverse };
   }
 
   pop(): Undoable | undefined {

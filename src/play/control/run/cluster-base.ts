@@ -254,9 +254,9 @@ export abstract class ClusterBase {
     await this.#carryOut({ type: 'transfer', to });
   }
 
-  async addNode({ node, voter = true, force, region }: AddOptions = {}): Promise<NodeId> {
+  async addNode({ node, voter = true, force, region, keepsSides }: AddOptions = {}): Promise<NodeId> {
     const command = { type: 'add-node', node: node ?? undefined, voter, ...forceOf({ force }) } as const;
-    return nodeAddedBy(await this.#carryOut(command, { region }));
+    return nodeAddedBy(await this.#carryOut(command, { region, keepsSides }));
   }
 
   removeNode(node: NodeId, options?: ForceOptions): Promise<void> {
