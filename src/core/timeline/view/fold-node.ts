@@ -156,7 +156,12 @@ function noteCommittedConfiguration(draft: Draft, node: NodeView, known: number,
   if (node.base.index > known) draft.committedConfiguration = undefined;
   for (let index = Math.max(known, node.base.index) + 1; index <= last; index += 1) {
     const entry = entryAt(node, index);
-    if (entry?.type === 'configuration') draft.committedConfiguration = { index, configuration: entry.configuration };
+    if (entry?.type !== 'configuration') continue;
+    const { configuration } = entry;
+    const earlier = draft.committedConfiguration;
+    const former = earlier === undefined ? [] : [...(earlier.removed ?? []), ...membersOf(earlier.configuration)];
+    const removed = former.filter((id) => !membersOf(configuration).includes(id));
+    draft.committedConfiguration = { index, configuration, ...(removed.length > 0 && { removed }) };
   }
   if (draft.committedConfiguration !== undefined || node.role !== 'leader') return;
   if (node.log.some(({ type }) => type === 'configuration')) return;

@@ -43,8 +43,8 @@ export interface View {
   readonly leadership: Leadership;
   /** The entries that any node has committed, the last {@link MAX_COMMITTED_SPANS} spans, oldest first. */
   readonly committed: readonly CommittedSpan[];
-  /** The latest committed configuration, which has held since `index` or longer. Absent while the events do not tell it. */
-  readonly committedConfiguration?: { readonly index: number; readonly configuration: Configuration } | undefined;
+  /** Absent while the events do not tell it. */
+  readonly committedConfiguration?: CommittedConfiguration | undefined;
   /** Absent until an entry has changed a key. */
   readonly applied?: AppliedEntries | undefined;
   /** The last move by hand: its number, and the index of its first event. Switching it on is move 0. Absent on the running clock. */
@@ -63,6 +63,14 @@ export interface View {
    * last outage began. `misdirected` names the last {@link MAX_MISDIRECTED} that went to the former leader first.
    */
   readonly traffic: { readonly pending: number; readonly failed: number; readonly misdirected: readonly string[] };
+}
+
+/** The latest committed configuration, which has held since `index` or longer. */
+interface CommittedConfiguration {
+  readonly index: number;
+  readonly configuration: Configuration;
+  /** The nodes that it lacks, and that an earlier committed configuration is known to have had. */
+  readonly removed?: readonly NodeId[];
 }
 
 /** Committed entries of the same term. */

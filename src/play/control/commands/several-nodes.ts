@@ -11,8 +11,6 @@ interface NodeState {
   readonly status: string | undefined;
 }
 
-export const reviveAll: SeveralNodes = { type: 'several-nodes', verb: 'revive', nodes: 'all' };
-
 /** The actions of a line such as `kill 1 4` or `revive all`. */
 export function planSeveral(
   { verb, nodes }: SeveralNodes,

@@ -8,7 +8,6 @@ import {
 } from '../../../exam/browser/program-limits.ts';
 import { hasRun } from '../../../play/control/clock-status.ts';
 import { type Command, isClusterCommand } from '../../../play/control/commands/command.ts';
-import { reviveAll } from '../../../play/control/commands/several-nodes.ts';
 import { parseCommandLine, parseLineInView } from '../../../play/control/commands/parse.ts';
 import { planCommand } from '../../../play/control/commands/plan.ts';
 import { defaultLoad } from '../../../core/timeline/run/load.ts';
@@ -28,9 +27,11 @@ import type {
   PlaygroundStore,
   ScreenRequest,
 } from '../../state/store.ts';
+import { addNode } from '../../views/actions/add-node.ts';
 import { addInTurn } from '../../views/actions/addition-queue.ts';
 import { addNodeItems, leaveJointAction, nodeActions } from '../../views/actions/action-list.ts';
 import { type ActionItem, canReviveSeveral, clusterActions, withLimits } from '../../views/actions/cluster-actions.ts';
+import { reviveAll } from '../../views/actions/use-revive-all.ts';
 import { chooseTheme, themeChoices } from '../../widgets/theme.ts';
 import { describeRedo, describeUndo } from '../../state/undo-labels.ts';
 import { runOnPage } from '../../state/run-on-page.ts';
@@ -168,6 +169,13 @@ const screenItems: readonly (PaletteItem & { readonly programLimit?: string })[]
   })),
 ];
 
+const reviveAllItem: PaletteItem = {
+  label: 'Revive all',
+  group: 'Cluster',
+  run: ({ store, actions }) => reviveAll(store, actions),
+  reason: undefined,
+};
+
 function mapItem(playground: Playground): PaletteItem {
   return {
     label: 'Map of regions',
@@ -236,7 +244,7 @@ export function paletteItems(playground: Playground): readonly PaletteItem[] {
       keywords,
     })),
     ...withLimits(clusterActions(view), clock).map((item) => actionItem('Network', item.label, item)),
-    ...(canReviveSeveral(view, clock) ? [commandItem('Cluster', 'Revive all', reviveAll)] : []),
+    ...(canReviveSeveral(view, clock) ? [reviveAllItem] : []),
     ...withLimits([electionsItem(view)], clock).map((item) => actionItem('Cluster', item.label, item)),
     view.world.load === undefined
       ? commandItem(
@@ -257,9 +265,12 @@ export function paletteItems(playground: Playground): readonly PaletteItem[] {
       { type: 'break', breakpoint: undefined },
       (clock.breakpoints ?? []).length === 0 ? 'There is no breakpoint.' : undefined,
     ),
-    ...addNodeItems(view).map(({ label, command, reason }) =>
-      commandItem('Cluster', label, command, program ? FIXED_MEMBERS : reason),
-    ),
+    ...addNodeItems(view).map(({ label, voter, reason }) => ({
+      label,
+      group: 'Cluster',
+      run: ({ store, actions }: Page) => addNode(store, actions, { voter }),
+      reason: program ? FIXED_MEMBERS : reason,
+    })),
     ...(
       [
         ['Copy link to this moment', 'link'],
@@ -356,6 +367,7 @@ const labelsBeforeNode: Readonly<Record<string, string>> = {
 
 const actionKeywords: Readonly<Partial<Record<ActionItem['action']['type'], readonly string[]>>> = {
   split: ['network partition'],
+  heal: ['heal'],
   'damage-disk': ['corrupt'],
   'empty-disk': ['wipe', 'erase'],
   'set-elections': ['manual elections'],

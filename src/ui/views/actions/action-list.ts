@@ -1,5 +1,5 @@
 import { NO_LEADER_TO_CHANGE, NO_LEADER_TO_TRANSFER } from '../../../play/control/cluster-error.ts';
-import type { Command } from '../../../play/control/commands/command.ts';
+import { runningAmong } from '../../../play/account/network.ts';
 import type { MembershipChange } from '../../../core/raft/membership-change.ts';
 import type { NodeId } from '../../../core/raft/types.ts';
 import type {
@@ -10,7 +10,15 @@ import type {
   DiskWrites,
   LinkQuality,
 } from '../../../core/timeline/run/action.ts';
-import { changedQuality, notLate, sameQuality, linkKey } from '../../../core/timeline/run/links.ts';
+import {
+  changedQuality,
+  isAlone,
+  linkKey,
+  linksBetween,
+  notLate,
+  sameQuality,
+  sidesOf,
+} from '../../../core/timeline/run/links.ts';
 import { describeForceRisk } from '../../../core/timeline/describe/describe-membership.ts';
 import { hasOtherDisk, membershipIn, presentConfiguration } from '../../../core/timeline/view/membership.ts';
 import { findMembershipRefusal } from '../../../core/timeline/input/membership-refusal.ts';
@@ -90,10 +98,22 @@ function transferItem(view: View, node: NodeId): ActionItem {
 }
 
 function healItem(view: View, node: NodeId): ActionItem {
-  const links = othersOf(view, node).flatMap((other) => bothWays(node, other));
-  const item = actionItem(view, 'Heal cuts', { type: 'heal', links }, 'H');
+  if (isAlone(view.world, node)) {
+    return actionItem(view, 'Reconnect', { type: 'heal', links: linksBetween(node, chooseSide(view, node)) }, 'H');
+  }
+  const item = actionItem(view, 'Heal cuts', { type: 'heal', links: linksBetween(node, othersOf(view, node)) }, 'H');
   // The general reason would name each link.
   return item.reason === undefined ? item : { ...item, reason: 'None of its links is cut.' };
+}
+
+/** The side that a lone node rejoins: the one with the most running nodes. On a tie it is the leader's, or else the first. */
+function chooseSide(view: View, node: NodeId): readonly NodeId[] {
+  const leader = leaderOf(view);
+  const sides = sidesOf(view.world).filter((side) => !side.includes(node));
+  const most = Math.max(...sides.map((side) => runningAmong(view, side).length));
+  const largest = sides.filter((side) => runningAmong(view, side).length === most);
+  const chosen = largest.find((side) => side.some((id) => id === leader)) ?? largest[0] ?? [];
+  return view.world.nodes.filter((id) => chosen.includes(id));
 }
 
 function linkSubmenu(view: View, node: NodeId): ActionSubmenu {
@@ -338,15 +358,12 @@ export function leaveJointAction(view: View): readonly ActionItem[] {
   return [changeItem(view, 'Leave the joint configuration', { type: 'leave-joint' })];
 }
 
-/** An item that takes more than one action. */
-interface CommandItem {
+interface AddItem {
   readonly label: string;
-  readonly command: Command;
-  /** Why the command is not possible now. */
+  readonly voter: boolean;
+  /** Why the addition is not possible now. */
   readonly reason: string | undefined;
 }
-
-type AddItem = CommandItem & { readonly command: { readonly type: 'add-node' } };
 
 export function addNodeItems(view: View): readonly AddItem[] {
   const node = nextNode(view.world);
@@ -354,11 +371,10 @@ export function addNodeItems(view: View): readonly AddItem[] {
   const started = validateAction(view.world, start);
   const one = (label: string, voter: boolean): AddItem => {
     const change: MembershipChange = { type: voter ? 'add-voter' : 'add-learner', node };
-    const command = { type: 'add-node', node: undefined, voter } as const;
-    if (!started.possible) return { label, command, reason: started.reason };
+    if (!started.possible) return { label, voter, reason: started.reason };
     const { reason } = changeItem({ ...view, world: changeWorld(view.world, start, 0) }, label, change);
     // The addition can wait in the queue.
-    return { label, command, reason: mustWaitToAdd(view) ? undefined : reason };
+    return { label, voter, reason: mustWaitToAdd(view) ? undefined : reason };
   };
   return [one('Add a node', true), one('Add a learner', false)];
 }

@@ -6,6 +6,7 @@ import { unsupportedReason } from '../../../play/control/remote/remote-actions.t
 import type { NodeId } from '../../../core/raft/types.ts';
 import { type Action, isProcessAction } from '../../../core/timeline/run/action.ts';
 import { validateAction } from '../../../core/timeline/input/validate-action.ts';
+import { isSurelyRemoved } from '../../../core/timeline/view/removed-nodes.ts';
 import { leaderOf } from '../../../core/timeline/view/selectors.ts';
 import type { View } from '../../../core/timeline/view/view.ts';
 import { orderSides } from '../side-order.ts';
@@ -76,9 +77,12 @@ export function reviveItem(view: View, limits: Limits): ActionItem | undefined {
   return limited.find(({ reason }) => reason === undefined) ?? limited[0];
 }
 
-/** Lists the nodes that are down, and that this page can start. A node that was shut down after its removal would depose the leader. */
-export function listRevivable({ world: { nodes, machines } }: View, limits: Limits): readonly NodeId[] {
-  const down = nodes.filter((id) => machines[id]?.status === 'down' && machines[id].isShutDown !== true);
+/** Lists the nodes that are down, and that this page can start. It leaves out removed nodes, because they would depose the leader. */
+export function listRevivable(view: View, limits: Limits): readonly NodeId[] {
+  const { nodes, machines } = view.world;
+  // The limits of a real cluster name its removed nodes.
+  const isRemoved = (id: NodeId): boolean => limits.real === undefined && isSurelyRemoved(view, id);
+  const down = nodes.filter((id) => machines[id]?.status === 'down' && !isRemoved(id));
   return down.filter((node) => limitOf({ type: 'revive', node }, limits) === undefined);
 }
 

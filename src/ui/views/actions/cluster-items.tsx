@@ -11,7 +11,7 @@ import { isSameData, type Machine, nextNode, noDelay, type World } from '../../.
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 import { addNodeItems, leaveJointAction } from './action-list.ts';
-import { addInTurn } from './addition-queue.ts';
+import { addNode } from './add-node.ts';
 import { ActionMenu, MenuFold } from './action-menu.tsx';
 import { clusterActions, limitOf, withLimits } from './cluster-actions.ts';
 import { planSplitVote, splitVote } from './split-vote.ts';
@@ -29,17 +29,10 @@ export function MemberItems() {
   const reasons = new Set(items.flatMap(({ reason }) => reason ?? []));
   return (
     <>
-      {items.map(({ label, command, reason }) =>
+      {items.map(({ label, voter, reason }) =>
         view.world.regions !== undefined && reason === undefined ? (
           <MenuFold key={label} label={`${label} in`}>
-            <RegionItems
-              world={view.world}
-              onChoose={(region) =>
-                addInTurn(store, actions, () =>
-                  actions.change(command, (control) => control.addNode({ voter: command.voter, region })),
-                )
-              }
-            />
+            <RegionItems world={view.world} onChoose={(region) => addNode(store, actions, { voter, region })} />
           </MenuFold>
         ) : (
           <DropdownMenu.Item
@@ -47,11 +40,7 @@ export function MemberItems() {
             className="menu-item"
             disabled={reason !== undefined}
             aria-description={reason}
-            onSelect={() => {
-              addInTurn(store, actions, () =>
-                actions.change(command, (control) => control.addNode({ voter: command.voter })),
-              );
-            }}
+            onSelect={() => addNode(store, actions, { voter })}
           >
             <span className="menu-item-label">{label}</span>
           </DropdownMenu.Item>

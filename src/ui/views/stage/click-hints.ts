@@ -1,7 +1,7 @@
 import { listed } from '../../../core/base/text.ts';
 import type { NodeId } from '../../../core/raft/types.ts';
 import type { MessageChange } from '../../../core/timeline/run/action.ts';
-import { sidesOf } from '../../../core/timeline/run/links.ts';
+import { isAlone } from '../../../core/timeline/run/links.ts';
 import type { View } from '../../../core/timeline/view/view.ts';
 import { itemOfKey } from '../actions/action-list.ts';
 import { limitOf, type Limits } from '../actions/cluster-actions.ts';
@@ -19,10 +19,9 @@ interface NodeButton<Label = ToolbarLabel | 'Pause' | 'Resume'> {
 }
 
 export function listToolbarButtons({ world }: Pick<View, 'world'>, node: NodeId): readonly NodeButton<ToolbarLabel>[] {
-  const isAlone = world.nodes.length > 1 && sidesOf(world).some((side) => side.length === 1 && side[0] === node);
   return [
     { key: 'K', label: world.machines[node]?.status === 'down' ? 'Revive' : 'Kill' },
-    isAlone ? { key: 'H', label: 'Reconnect' } : { key: 'I', label: 'Isolate' },
+    isAlone(world, node) ? { key: 'H', label: 'Reconnect' } : { key: 'I', label: 'Isolate' },
   ];
 }
 

@@ -46,7 +46,7 @@ describe('The menu of a node', () => {
   it('gives one reason if none of the links of the node is cut', () => {
     expect(itemOf(led, 'n4', 'Heal cuts')?.reason).toBe('None of its links is cut.');
     const cut: View = { ...led, world: changeWorld(led.world, { type: 'isolate', node: 'n4' }, 0) };
-    expect(itemOf(cut, 'n4', 'Heal cuts')?.reason).toBeUndefined();
+    expect(itemOf(cut, 'n4', 'Reconnect')).toMatchObject({ key: 'H', reason: undefined });
     expect(itemOf(cut, 'n2', 'Heal cuts')?.reason).toBeUndefined();
   });
 

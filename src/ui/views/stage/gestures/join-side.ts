@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../../core/raft/types.ts';
-import type { Action, DirectedLink } from '../../../../core/timeline/run/action.ts';
-import { sidesOf } from '../../../../core/timeline/run/links.ts';
+import type { Action } from '../../../../core/timeline/run/action.ts';
+import { linksBetween, sidesOf } from '../../../../core/timeline/run/links.ts';
 import { changeWorld, type World } from '../../../../core/timeline/run/world.ts';
 import { orderSides } from '../../side-order.ts';
 
@@ -30,11 +30,4 @@ export function joinSide(world: World, node: NodeId, others: readonly NodeId[]):
 
 export function worldAfter(world: World, actions: readonly Action[]): World {
   return actions.reduce((before, action) => changeWorld(before, action, 0), world);
-}
-
-function linksBetween(node: NodeId, others: readonly NodeId[]): readonly DirectedLink[] {
-  return others.flatMap((other) => [
-    { from: node, to: other },
-    { from: other, to: node },
-  ]);
 }
