@@ -9,7 +9,7 @@ export function describeUndo(playground: Playground): string | undefined {
   if (isDemonstration(playground)) return undefined;
   if (challenge !== undefined) return challenge.lastMove && 'Undo move';
   if (clock.real !== undefined) {
-    return clock.inverse && capitalize(nameInverse(clock.inverse));
+    return clock.inverse && capitalize(nameInverse(clock.inverse, playground.liveTimeline.view));
   }
   return clock.lastAction && `Undo ${nameStep(clock.lastAction, clock.lastGroup, view)}`;
 }

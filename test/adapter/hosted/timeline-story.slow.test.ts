@@ -99,7 +99,7 @@ it('a node that changes sides is one episode, and one undo moves it back', async
   ];
   await expectEpisode(() => type('split 1 2 | 3'), 'bob (n3) is split off');
   await expectEpisode(() => page.actAsOne(() => move), 'ada (n2) moves to the side of bob (n3)');
-  expect(nameInverse(readPresent(page).clock.inverse ?? [])).toBe('move n2 to the side of n1');
+  expect(nameInverse(readPresent(page).clock.inverse ?? [], readPresent(page).view)).toBe('move n2 to the side of n1');
   await expectEpisode(() => type('undo'), 'ada (n2) moves to the side of lectern (n1)');
   await expectEpisode(() => type('undo'), 'The network is repaired');
 });

@@ -6,11 +6,13 @@ import { excerptOf } from '../../../src/core/timeline/export/excerpt.ts';
 import { checkRun } from '../../../src/core/timeline/input/run-file.ts';
 import type { Action, DirectedLink } from '../../../src/core/timeline/run/action.ts';
 import { defaultRunConfig, type Run, RUN_VERSION } from '../../../src/core/timeline/run/run.ts';
+import { initialWorld } from '../../../src/core/timeline/run/world.ts';
 import { ActionLog } from '../../../src/play/control/run/action-log.ts';
 import { captionOf } from '../../../src/play/narration/moment/caption.ts';
 import { describeOnScreen } from '../../../src/play/narration/names/event-words.ts';
 import { createReport } from '../../../src/play/reports/report.ts';
 import { describeMark, joinParts, nameMark } from '../../../src/ui/views/diagram/marks.ts';
+import { worldAfter } from '../../../src/ui/views/stage/gestures/join-side.ts';
 import { narrateEvents } from '../../support/narrated.ts';
 import { finish, printReport, reportOn } from '../../support/reported.ts';
 
@@ -229,6 +231,7 @@ describe('A node that changes sides', () => {
     log.add({ atUs: 1, action: heal });
     log.add({ atUs: 1, action: cut }, { isJoined: true });
     expect(nameStep(heal, log.steps.last?.group)).toBe('move n4 to the side of n5');
-    expect(nameInverse(log.undo.inverse ?? [])).toBe('move n4 to the side of n1, n2 and n3');
+    const world = worldAfter(initialWorld(config), [start[1], heal, cut]);
+    expect(nameInverse(log.undo.inverse ?? [], { world, atUs: 1 })).toBe('move n4 to the side of n1, n2 and n3');
   });
 });

@@ -5,7 +5,7 @@ import { changeEffects, describeChange } from './describe-membership.ts';
 import { type Load, MAX_PENDING_LOAD } from '../run/load.ts';
 import { describeOperation, nameMessage } from './describe-message.ts';
 import { describeRegions } from './describe-regions.ts';
-import { CLIENTS } from '../run/links.ts';
+import { CLIENTS, countPairs, findCommonEnd, listHealable } from '../run/links.ts';
 import type { MessageView, View } from '../view/view.ts';
 import { shownDrift } from './drift-words.ts';
 import { entryRange, listedLinks, listedNodes, shownDelay } from './words.ts';
@@ -13,9 +13,12 @@ import { countOf, listed, percent, pluralize } from '../../base/text.ts';
 
 type ActionByType = { readonly [One in Action as One['type']]: One };
 
+/** The state before an action. `atUs` is the moment of the action, because a clog ends by itself. */
+export type Before = Pick<View, 'world' | 'atUs'> & Partial<Pick<View, 'messages'>>;
+
 /** For each type of action the function that describes it. */
 const commands: {
-  readonly [Type in Action['type']]: (action: ActionByType[Type], before: View | undefined) => string;
+  readonly [Type in Action['type']]: (action: ActionByType[Type], before: Before | undefined) => string;
 } = {
   kill: ({ node, reason }) => `${reason === 'removed' ? 'shut down' : 'kill'} ${node}`,
   revive: describeOnNode,
@@ -28,13 +31,13 @@ const commands: {
   'set-elections': ({ isManual }) => `${isManual ? 'stop' : 'start'} the election timers`,
   snapshot: ({ node }) => `take a snapshot on ${node}`,
   transfer: ({ from, to }) => `transfer leadership from ${from} to ${to}`,
-  'start-node': ({ node }) => `start ${node}, a new node`,
+  'start-node': ({ node, cutFrom = [] }) =>
+    `start ${node}, a new node${cutFrom.length === 0 ? '' : ` that is cut off from ${listed(cutFrom)}`}`,
   'change-membership': ({ change, from }) => `${describeChange(change)} (request to ${from})`,
   move: ({ actor, region }) => `move ${actor === CLIENTS ? 'the clients' : actor} to ${region}`,
   'set-regions': ({ regions }) => (regions === undefined ? 'remove the regions' : `place ${describeRegions(regions)}`),
   cut: ({ links, region }) => (region !== undefined ? `cut off ${region}` : `cut ${listedLinks(links)}`),
-  heal: ({ links, region }) =>
-    region !== undefined ? `reconnect ${region}` : `heal ${links === undefined ? 'all cuts' : listedLinks(links)}`,
+  heal: describeHeal,
   // A split replaces all cuts. The shrinker can leave one without nodes.
   split: ({ groups }) =>
     groups.flat().length === 0 ? 'heal all cuts' : `split ${groups.map((group) => group.join(' ')).join(' | ')}`,
@@ -89,19 +92,30 @@ const commands: {
     `${isUnreachable === true ? 'lost contact with' : 'crash of'} ${node}: ${reason.replace(/\.$/, '')}`,
 };
 
+/** A heal can list links that work. So without the state before it, several links are neither named nor counted. */
+function describeHeal({ links, region }: ActionByType['heal'], before: Before | undefined): string {
+  if (region !== undefined) return `reconnect ${region}`;
+  if (links === undefined) return 'heal all cuts';
+  const healed = before === undefined ? [] : listHealable(before.world, links, before.atUs);
+  if (healed.length > 0) return `heal ${listedLinks(healed)}`;
+  if (countPairs(links) === 1) return `heal ${listedLinks(links)}`;
+  const node = findCommonEnd(links);
+  return node === undefined ? 'heal cuts' : `heal cuts of ${node === CLIENTS ? 'the clients' : node}`;
+}
+
 function describeOnNode({ type, node }: Extract<Action, { readonly node: NodeId }>): string {
   return `${type} ${node}`;
 }
 
-/** Describes an action as a command in lower case, without a full stop: `kill n3`. `before` is the view before it, if known. */
-export function describeAction(action: Action, before?: View): string {
+/** Describes an action as a command in lower case, without a full stop: `kill n3`. Give `before` if it is known. */
+export function describeAction(action: Action, before?: Before): string {
   return describeTyped(action.type, action, before);
 }
 
 function describeTyped<Type extends Action['type']>(
   type: Type,
   action: ActionByType[Type],
-  before: View | undefined,
+  before: Before | undefined,
 ): string {
   return commands[type](action, before);
 }
@@ -206,9 +220,9 @@ function describeLoad({ clients, intervalMs, readShare, reads }: Load): string {
 
 function nameCarried(
   { messageId, from, to }: Pick<MessageView, 'messageId' | 'from' | 'to'>,
-  before: View | undefined,
+  before: Before | undefined,
 ): string {
-  const message = before?.messages.get(messageId)?.message;
+  const message = before?.messages?.get(messageId)?.message;
   return `${message === undefined ? 'a message' : nameMessage(message)} from ${from} to ${to}`;
 }
 

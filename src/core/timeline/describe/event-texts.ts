@@ -187,7 +187,7 @@ const store = {
 } satisfies Partial<EventTexts>;
 
 const fault = {
-  action: (event, _actor, _atUs, before, reader) => {
+  action: (event, _actor, atUs, before, reader) => {
     const open = findOpenLinks(event);
     if (open !== undefined) return describeOpenLinks(open);
     const { action, isContact, isInitial } = event;
@@ -197,7 +197,7 @@ const fault = {
     if ('node' in action && (isContact ?? regainsContact(action, before?.world))) {
       return `${action.node} answers again`;
     }
-    const text = describeAction(action, before);
+    const text = describeAction(action, before && { ...before, atUs });
     if (isInitial === true && action.type === 'crash') return `${action.node} is unreachable when the page attaches`;
     if (action.type === 'kill' && action.reason === 'removed') return `${action.node} is shut down after its removal`;
     const sender = 'links' in action ? action.links?.[0]?.from : undefined;

@@ -1,8 +1,8 @@
 import { listed } from '../../base/text.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { CommandTag } from '../events/command-tag.ts';
-import { type Action, type DirectedLink, isByMachine, type TimedAction } from '../run/action.ts';
-import { isLinkCut, linksOfKeys, sidesOf } from '../run/links.ts';
+import { type Action, isByMachine, type TimedAction } from '../run/action.ts';
+import { findCommonEnd, isLinkCut, linksOfKeys, sideOf } from '../run/links.ts';
 import { changeWorld, smallestLatencyUs, type World } from '../run/world.ts';
 
 /** A node leaves its side of a partition for the nodes of `side`. No other link changes. */
@@ -73,22 +73,28 @@ function compareSides(before: World, after: World): SideChange | undefined {
   );
   const node = findCommonEnd(changed);
   if (node === undefined) return undefined;
-  const listPeers = (world: World): readonly NodeId[] =>
-    sidesOf(world).flatMap((side) => (side.includes(node) ? side.filter((id) => id !== node) : []));
+  const listPeers = (world: World): readonly NodeId[] => sideOf(world, node).filter((id) => id !== node);
   const [left, peers] = [listPeers(before), listPeers(after)];
   const side = after.nodes.filter((id) => peers.includes(id));
   const isNew = (id: NodeId): boolean =>
     !left.includes(id) && !isLinkCut(after, node, id) && !isLinkCut(after, id, node);
-  return side.length > 0 && side.every(isNew) ? { node, side } : undefined;
+  return side.length > 0 && side.every(isNew) && areOneSide(before, side) ? { node, side } : undefined;
 }
 
-/** Reads a change of sides from a step of Undo. Its actions are known to belong together, but their world is not known. */
-export function readSideChange([heal, cut, ...rest]: readonly Action[]): SideChange | undefined {
+/** A node that connects several sides has moved to none of them. */
+function areOneSide(world: World, nodes: readonly NodeId[]): boolean {
+  const side = sideOf(world, nodes[0] ?? '');
+  return nodes.every((id) => side.includes(id));
+}
+
+/** Reads a change of sides from a step of Undo. Its actions are known to belong together, but the world `before` them may be unknown. */
+export function readSideChange([heal, cut, ...rest]: readonly Action[], before?: World): SideChange | undefined {
   if (heal?.type !== 'heal' || heal.links === undefined || cut?.type !== 'cut' || rest.length > 0) return undefined;
   const node = findCommonEnd([...heal.links, ...cut.links]);
   if (node === undefined) return undefined;
   const side = heal.links.flatMap(({ from, to }) => (from === node ? [to] : []));
-  return heal.links.length === 2 * side.length ? { node, side } : undefined;
+  const isOneSide = before === undefined || areOneSide(before, side);
+  return heal.links.length === 2 * side.length && isOneSide ? { node, side } : undefined;
 }
 
 /** `move n4 to the side of n1 and n5`. */
@@ -104,13 +110,6 @@ export function describeWhole(whole: Whole): string {
 /** The shortest name, for the diagram. */
 export function labelWhole(whole: Whole): string {
   return whole.type === 'reload' ? 'Reload' : `${whole.node} changes sides`;
-}
-
-/** Undefined for the links of a single pair, because either node could have moved. */
-function findCommonEnd(links: readonly DirectedLink[]): NodeId | undefined {
-  const ends = links[0] === undefined ? [] : [links[0].from, links[0].to];
-  const [only, other] = ends.filter((id) => links.every(({ from, to }) => from === id || to === id));
-  return other === undefined ? only : undefined;
 }
 
 function toTimed({ atUs, action }: TimedAction): TimedAction {

@@ -1,7 +1,7 @@
 import { type Action, isShutdown, type TimedAction } from '../run/action.ts';
 import type { View } from '../view/view.ts';
 import { nameAsOne } from './action-groups.ts';
-import { describeAction } from './describe-action.ts';
+import { type Before, describeAction } from './describe-action.ts';
 import { describeChange } from './describe-membership.ts';
 import { describeOperation } from './describe-message.ts';
 import { describeSideChange, readSideChange } from './joined-actions.ts';
@@ -14,15 +14,15 @@ export function nameAction(action: Action, view?: View): string {
 }
 
 /** Describes an action without the node that was asked for a change of the members. */
-export function describeBriefly(action: Action, before?: View): string {
+export function describeBriefly(action: Action, before?: Before): string {
   return action.type === 'change-membership' ? describeChange(action.change) : describeAction(action, before);
 }
 
-/** Names the actions that undo a step in a real cluster. */
-export function nameInverse(actions: readonly Action[]): string {
-  const sideChange = readSideChange(actions);
+/** Names the actions that undo a step in a real cluster, whose present state is `now`. */
+export function nameInverse(actions: readonly Action[], now: Before): string {
+  const sideChange = readSideChange(actions, now.world);
   return sideChange === undefined
-    ? actions.map((action) => nameAction(action)).join(', ')
+    ? actions.map((action) => describeBriefly(action, now)).join(', ')
     : describeSideChange(sideChange);
 }
 

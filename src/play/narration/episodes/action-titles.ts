@@ -2,13 +2,13 @@ import { capitalize, countOf, listed } from '../../../core/base/text.ts';
 import type { NodeId } from '../../../core/raft/types.ts';
 import { describeAction } from '../../../core/timeline/describe/describe-action.ts';
 import { describeWhole, joinActions, labelWhole, type Whole } from '../../../core/timeline/describe/joined-actions.ts';
-import { sidesOf } from '../../../core/timeline/run/links.ts';
+import { countPairs, sidesOf } from '../../../core/timeline/run/links.ts';
 import { isWaiting } from '../../../core/timeline/run/waiting.ts';
 import { changeWorld, regainsContact } from '../../../core/timeline/run/world.ts';
 import { workingLeader } from '../../../core/timeline/view/membership.ts';
 import { listHoldersOfCuts, listUnhealedNodes } from '../../account/unhealed-nodes.ts';
 import type { NotedAction } from './chronicle.ts';
-import { countPairs, tellCutLinks } from './link-names.ts';
+import { tellCutLinks } from './link-names.ts';
 import { findContactChange } from './contact.ts';
 import { type Fault, findFault } from '../../../core/timeline/run/action-traits.ts';
 import { describeChange } from '../../../core/timeline/describe/describe-membership.ts';
@@ -30,13 +30,15 @@ export interface ActionWords {
   readonly victim?: { readonly node: NodeId; readonly isLeader: boolean; readonly faultOfMany: string };
 }
 
-export function commandOf({ action, before, command, whole }: ToldAction): string {
+export function commandOf({ action, atUs, before, command, whole }: ToldAction): string {
   if (whole !== undefined) return describeWhole(whole);
   if (command?.slowMotion !== undefined) return `turn Slow motion ${command.slowMotion}`;
   if (command?.isNewAddress && 'node' in action) return `new address for ${action.node}`;
   const contact = findContactChange(action, before);
   if (contact !== undefined) return `${contact.isLoss ? 'lost' : 'regained'} contact with ${contact.node}`;
-  return action.type === 'change-membership' ? describeChange(action.change) : describeAction(action, before);
+  return action.type === 'change-membership'
+    ? describeChange(action.change)
+    : describeAction(action, { ...before, atUs });
 }
 
 /** The shortest name, for the diagram. */

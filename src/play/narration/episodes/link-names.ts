@@ -1,13 +1,9 @@
 import { listedLinks } from '../../../core/timeline/describe/words.ts';
 import type { DirectedLink } from '../../../core/timeline/run/action.ts';
-import { CLIENTS } from '../../../core/timeline/run/links.ts';
+import { CLIENTS, countPairs } from '../../../core/timeline/run/links.ts';
 
 /** With more, a title would be a list. */
 const MAX_NAMED_PAIRS = 3;
-
-export function countPairs(links: readonly DirectedLink[]): number {
-  return new Set(links.map(({ from, to }) => [from, to].sort().join(' '))).size;
-}
 
 /** `the link from n1 to n2 is cut`, `the links n1–n2 and n1→n3 were cut`. Undefined if there are too many to name. */
 export function tellCutLinks(

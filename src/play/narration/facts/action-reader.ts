@@ -4,6 +4,7 @@ import { listReached } from '../../account/network.ts';
 import { isReload } from '../../../core/timeline/describe/action-groups.ts';
 import type { Row } from '../../../core/timeline/export/excerpt.ts';
 import type { TimedAction } from '../../../core/timeline/run/action.ts';
+import { listHealable } from '../../../core/timeline/run/links.ts';
 import { regainsContact } from '../../../core/timeline/run/world.ts';
 import { isOutOfSight } from '../../../core/timeline/view/contact.ts';
 import { workingLeader } from '../../../core/timeline/view/membership.ts';
@@ -80,7 +81,9 @@ export class ActionReader {
     const message = sent?.delivery === 'sent' && sent.dueUs >= atUs ? sent.message : undefined;
     if (action.type === 'snapshot') this.#askedForSnapshot.add(action.node);
     if (this.#momentStart === undefined || this.#last?.atUs !== atUs) this.#momentStart = before;
-    this.#note({ type: 'action', action, isContact, message, harm: findHarm(this.#momentStart, before, after) });
+    const harm = findHarm(this.#momentStart, before, after);
+    const heal = action.type === 'heal' && { healed: listHealable(before.world, action.links, atUs) };
+    this.#note({ type: 'action', action, isContact, message, harm, ...heal });
     const last = this.#last;
     this.#last = { atUs, action, index };
     if (last?.atUs !== atUs) this.#started.clear();

@@ -5,7 +5,7 @@ import type { Operation } from '../../../core/kv/command.ts';
 import type { RaftEvent } from '../../../core/raft/event.ts';
 import type { Configuration, Entry, LogPlace, NodeId } from '../../../core/raft/types.ts';
 import type { AnyMessage } from '../../../core/timeline/events/event.ts';
-import type { Action } from '../../../core/timeline/run/action.ts';
+import type { Action, DirectedLink } from '../../../core/timeline/run/action.ts';
 import type { MessageView } from '../../../core/timeline/view/view.ts';
 import type { OpenLinks } from '../../../core/timeline/events/open-links.ts';
 
@@ -39,6 +39,8 @@ export type ActionFact =
       readonly isContact: boolean;
       /** The message that the action changed. */
       readonly message: AnyMessage | undefined;
+      /** The links of a heal that were cut, clogged or flapping. */
+      readonly healed?: readonly DirectedLink[];
       readonly harm: Harm | undefined;
     }
   | ({ readonly type: 'open-links' } & OpenLinks)

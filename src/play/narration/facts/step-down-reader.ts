@@ -68,16 +68,18 @@ export class StepDownReader {
     { term, from }: { readonly term: number; readonly from: NodeId },
   ): StepDownCause {
     const winner = view.leaderChanges.find((change) => change.term === term);
-    if (winner !== undefined) return { type: 'new-leader', by: winner.leader, term };
+    const sender = view.nodes[from];
+    if (winner !== undefined && !backsRival(sender, winner.leader, term)) {
+      return { type: 'new-leader', by: winner.leader, term };
+    }
     const returns = this.#returns.filter(({ leaderTerm }) => leaderTerm === leader.term);
     const carriers = returns.filter(
       (one) => one.term <= term && (one.id === from || view.nodes[one.id]?.term === term),
     );
     const by = carriers.find(({ id }) => id === from) ?? carriers[0];
     if (by !== undefined) return { type: 'return', by: by.id, term: by.term, returned: returns.map(({ id }) => id) };
-    const sender = view.nodes[from];
     if (sender === undefined || sender === leader || this.#run.origin === 'program') return { type: 'unknown' };
-    const candidate = [view.nodes[sender.votedFor ?? from] ?? sender, ...nodesOf(view)].find(
+    const candidate = [view.nodes[sender.votedFor ?? from] ?? sender, ...(winner ? [] : nodesOf(view))].find(
       (node) => node.term === term && node.votedFor === node.id,
     );
     if (candidate === undefined) return { type: 'higher-term', by: from, term };
@@ -100,4 +102,9 @@ export class StepDownReader {
     }
     return { type: rule === 'quorum-lost' || rule === 'lease-lost' ? rule : 'unknown' };
   }
+}
+
+/** Returns true if a node has voted for another candidate of that term, and knows no leader. Both sides of a partition can begin the same term. */
+function backsRival(node: NodeView | undefined, winner: NodeId, term: number): boolean {
+  return node?.term === term && (node.votedFor ?? winner) !== winner && node.leader === undefined;
 }

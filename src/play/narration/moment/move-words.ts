@@ -147,7 +147,7 @@ function tellAction(action: Action, move: Move, now: Now): string {
       return `You let ${countOf(action.forMs)} ms pass, but no timer runs by hand`;
     default: {
       const effect = actions.length === 1 ? tellFault(action, now) : tellFaults(actions, now);
-      const sideChange = readSideChange(actions);
+      const sideChange = readSideChange(actions, before.world);
       if (sideChange !== undefined) return `Your last move: ${describeSideChange(sideChange)}`;
       const group = nameAsOne(actions.map((one) => ({ atUs: 0, action: one })));
       const { few, rest } = splitFew(actions, 1);

@@ -4,7 +4,7 @@ import { nameMessage } from '../../../core/timeline/describe/describe-message.ts
 import { shownDrift } from '../../../core/timeline/describe/drift-words.ts';
 import { listedLinks, listedNodes, shownDelay } from '../../../core/timeline/describe/words.ts';
 import type { Action, DirectedLink } from '../../../core/timeline/run/action.ts';
-import { CLIENTS } from '../../../core/timeline/run/links.ts';
+import { CLIENTS, countPairs } from '../../../core/timeline/run/links.ts';
 import type { FactOf } from '../facts/fact.ts';
 
 export const NO_CAMPAIGN = 'No node campaigns until you start an election.';
@@ -41,7 +41,8 @@ const effects: { readonly [Type in keyof ActionByType]: Effect<Type> } = {
   resend: depends,
   wait: depends,
   cut: ({ links }) => `No message passes ${nameLinks(links)} any more`,
-  heal: ({ links }) => `${capitalize(nameLinks(links))} can carry messages again`,
+  heal: (_, { healed = [] }) =>
+    healed.length === 0 ? undefined : `${capitalize(nameLinks(healed))} can carry messages again`,
   'set-elections': ({ isManual }) => (isManual ? NO_CAMPAIGN.slice(0, -1) : 'The election timers run again'),
   'set-service': ({ node, holdAfter }) =>
     `The service of ${node} ${holdAfter === undefined ? 'reads on' : `stops reading after ${countOf(holdAfter)} more`}`,
@@ -101,7 +102,7 @@ export function tellFixedEffect<Type extends keyof ActionByType>(
 
 function nameLinks(links: readonly DirectedLink[] | undefined): string {
   if (links === undefined) return 'all links';
-  const pairs = new Set(links.map(({ from, to }) => [from, to].sort().join(' '))).size;
+  const pairs = countPairs(links);
   return pairs > 2 ? `${pairs} links` : `the ${pairs === 1 ? 'link' : 'links'} ${listedLinks(links)}`;
 }
 

@@ -111,7 +111,9 @@ function Done({ before, after }: { readonly before: View; readonly after: View }
   const more = own.length - MAX_LISTED;
   const names = own
     .slice(-MAX_LISTED)
-    .map(({ action, whole }) => (whole === undefined ? describeBriefly(action) : describeWhole(whole)));
+    .map(({ action, atUs, before: world, whole }) =>
+      whole === undefined ? describeBriefly(action, world && { world, atUs }) : describeWhole(whole),
+    );
   return (
     <>
       {own.length > 0 && <p>{`You: ${more > 0 ? `${countOf(more)} actions, then ` : ''}${names.join(', then ')}.`}</p>}

@@ -129,17 +129,21 @@ function nameSplit(groups: readonly (readonly NodeId[])[], nodes: number): strin
 /** The words for a crash also hold for a real node, which may only be out of the page's reach. */
 export function describeMarkedAction({
   action,
+  atUs,
+  before,
   isContact,
   command,
   whole,
-}: Pick<JoinedMark, 'action' | 'isContact' | 'command' | 'whole'>): string {
+}: Pick<JoinedMark, 'action' | 'atUs' | 'before' | 'isContact' | 'command' | 'whole'>): string {
   if (whole !== undefined) return capitalize(describeWhole(whole));
   if (command?.slowMotion !== undefined) return `Slow motion ${command.slowMotion}`;
   if (command?.isNewAddress && 'node' in action) return `New address for ${action.node}`;
   if (action.type === 'revive' && isContact === true) return `${action.node} answers again`;
   // The election timers may have been stopped, and then none runs out.
   if (action.type === 'time-out-now') return `Start election on ${action.node}`;
-  return action.type === 'crash' ? `${action.node} does not answer` : capitalize(describeBriefly(action));
+  return action.type === 'crash'
+    ? `${action.node} does not answer`
+    : capitalize(describeBriefly(action, before && { world: before, atUs }));
 }
 
 /** The full name in a list of marks. */
