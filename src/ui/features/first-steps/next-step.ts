@@ -1,9 +1,10 @@
 import type { NodeId } from '../../../core/raft/types.ts';
+import { sideOf } from '../../../core/timeline/run/links.ts';
 import type { RunConfig } from '../../../core/timeline/run/run.ts';
 import type { ActionMark, Outline } from '../../../core/timeline/view/outline.ts';
 import { leaderOf, operationOf } from '../../../core/timeline/view/selectors.ts';
 import type { RequestView, View } from '../../../core/timeline/view/view.ts';
-import { findMajority, hasCutWithinSide, listPartitions, type Partition, sideOf } from './partitions.ts';
+import { findMajority, hasCutWithinSide, listPartitions, type Partition } from './partitions.ts';
 import { isPlainCluster } from './plain-cluster.ts';
 
 // The hint follows from the run, so Undo takes it back without a state of its own. The steps are:
@@ -106,7 +107,9 @@ export function findStep(run: RunSoFar, { done, skipped }: Visit): Step | undefi
   if (lesson !== undefined) return cuts.size > 0 ? undefined : findStepAfterLesson(view, lesson, actions, done);
   const needsSplit = nodes.length >= MIN_NODES && !done.includes('split');
   if (cuts.size > 0) {
-    return findStepInPartition(view, partitions.at(-1)) ?? (needsSplit ? offerRetry(run, partitions) : undefined);
+    const last = partitions.at(-1);
+    const needsRetry = needsSplit && (last && findLostWrite(view, last)) === undefined;
+    return findStepInPartition(view, last) ?? (needsRetry ? offerRetry(run, partitions) : undefined);
   }
   if (!needsSplit) return findLaterStep(view, actions, done);
   const leader = findWorkingLeader(view);
@@ -124,18 +127,26 @@ interface Lesson {
   readonly end: ActionMark;
 }
 
-/** After an early heal the old leader may have refused its write, and the other write may have reached all nodes. */
 function listLessons(view: View, partitions: readonly Partition[]): readonly Lesson[] {
   return partitions.flatMap((partition, place): Lesson[] => {
-    const { majority, end } = partition;
     // A person can carry the nodes back one at a time.
     const heal = partitions.slice(place).find(({ isHealed }) => isHealed)?.end;
-    if (majority === undefined || end === undefined || heal === undefined) return [];
-    const minority = view.world.nodes.filter((id) => !majority.includes(id));
-    const lost = findOnceWrite(view, partition, minority);
-    const { outcome, endedUs = Infinity } = findOnceWrite(view, partition, majority)?.request ?? {};
-    return lost !== undefined && outcome?.type === 'committed' && endedUs <= end.atUs ? [{ lost, end: heal }] : [];
+    const lost = heal && findLostWrite(view, partition);
+    return heal === undefined || lost === undefined ? [] : [{ lost, end: heal }];
   });
+}
+
+/**
+ * Returns the minority's write, if the majority has committed its own during the partition. After an early heal the old leader may have
+ * refused its write, and the other write may have reached all nodes.
+ */
+function findLostWrite(view: View, partition: Partition): OnceWrite | undefined {
+  const { majority, end } = partition;
+  if (majority === undefined) return undefined;
+  const minority = view.world.nodes.filter((id) => !majority.includes(id));
+  const { outcome, endedUs = Infinity } = findOnceWrite(view, partition, majority)?.request ?? {};
+  const isCommitted = outcome?.type === 'committed' && endedUs <= (end?.atUs ?? Infinity);
+  return isCommitted ? findOnceWrite(view, partition, minority) : undefined;
 }
 
 /** Returns a step if exactly one leader is cut off from a majority, which has or will elect the second one. */

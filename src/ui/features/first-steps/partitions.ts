@@ -1,7 +1,7 @@
 import type { NodeId } from '../../../core/raft/types.ts';
 import type { Action } from '../../../core/timeline/run/action.ts';
 import { linkKey, linksAmong, sidesOf } from '../../../core/timeline/run/links.ts';
-import { changeWorld, type World } from '../../../core/timeline/run/world.ts';
+import { changeWorld, withoutMachine, type World } from '../../../core/timeline/run/world.ts';
 import type { ActionMark } from '../../../core/timeline/view/outline.ts';
 
 const linkActions: ReadonlySet<Action['type']> = new Set(['split', 'cut', 'isolate', 'heal'] as const);
@@ -12,30 +12,37 @@ export interface Partition {
   readonly end: ActionMark | undefined;
   /** True if `end` leaves no link cut. */
   readonly isHealed: boolean;
-  /** The side with more than half of the nodes, if there is one. */
+  /** The side with more than half of the nodes, if there is one, and the nodes that later started within its reach. */
   readonly majority: readonly NodeId[] | undefined;
 }
 
-/** Returns the partitions that these actions make in a network without cuts. A line, a loop, a carried node and a command count alike. */
+/**
+ * Returns the partitions that these actions make in a network without cuts. A line, a loop, a carried node and a command count alike.
+ * `world` is the one after the actions. Each of them is played with the nodes of its own moment.
+ */
 export function listPartitions(world: World, actions: readonly ActionMark[]): readonly Partition[] {
-  const changes: { readonly mark: ActionMark; readonly after: World }[] = [];
-  for (const mark of actions.filter(({ action }) => linkActions.has(action.type))) {
-    const before = changes.at(-1)?.after ?? { ...world, cuts: new Set<string>() };
-    changes.push({ mark, after: changeWorld(before, mark.action, mark.atUs) });
+  const started = actions.flatMap(({ action }) => (action.type === 'start-node' ? [action.node] : []));
+  let network = started.reduce(withoutMachine, { ...world, cuts: new Set<string>() });
+  const changes: { readonly mark: ActionMark; readonly hasCuts: boolean; majority: Partition['majority'] }[] = [];
+  for (const mark of actions) {
+    const { action, atUs } = mark;
+    if (!linkActions.has(action.type) && action.type !== 'start-node') continue;
+    network = changeWorld(network, action, atUs);
+    const last = changes.at(-1);
+    if (action.type !== 'start-node') {
+      changes.push({ mark, hasCuts: network.cuts.size > 0, majority: findMajority(network) });
+    } else if (last?.majority?.some((id) => action.cutFrom?.includes(id) !== true) === true) {
+      last.majority = [...last.majority, action.node];
+    }
   }
-  return changes.flatMap(({ mark, after }, place): Partition[] => {
-    if (after.cuts.size === 0) return [];
+  return changes.flatMap(({ mark, hasCuts, majority }, place): Partition[] => {
     const next = changes[place + 1];
-    return [{ start: mark, end: next?.mark, isHealed: next?.after.cuts.size === 0, majority: findMajority(after) }];
+    return hasCuts ? [{ start: mark, end: next?.mark, isHealed: next?.hasCuts === false, majority }] : [];
   });
 }
 
 export function findMajority(world: World): readonly NodeId[] | undefined {
   return sidesOf(world).find((side) => 2 * side.length > world.nodes.length);
-}
-
-export function sideOf(world: World, node: NodeId): readonly NodeId[] {
-  return sidesOf(world).find((side) => side.includes(node)) ?? [];
 }
 
 /** With such a cut, the size of a side does not tell whether it elects a leader, or keeps one. */

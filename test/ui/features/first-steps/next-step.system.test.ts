@@ -330,6 +330,28 @@ it('a typed write is the first step, and the later steps do not use its value', 
   expect((await awaitStep('write-both')).writes?.map(({ value }) => value)).toEqual(['7', '8']);
 });
 
+const tour = ['write', 'split', 'write-both', 'heal', 'kill', 'revive', 'learn'] as const;
+
+it.each(tour.slice(1).flatMap((next) => [true, false].map((keepsSides) => ({ next, keepsSides }))))(
+  'a node that is added before the step $next brings back no earlier step, with keepsSides $keepsSides',
+  async ({ next, keepsSides }) => {
+    const { page, step, awaitStep, takeAll } = await visit(1);
+    const done = tour.slice(0, tour.indexOf(next));
+    await takeAll(...done);
+    await awaitStep(next);
+    await page.cluster.addNode({ keepsSides });
+    await page.playUntil(({ view }) => view.nodes['n6']?.configuration.voters.includes('n6') === true);
+    await page.play(5_000);
+    // A node that joins the sides before both writes leaves no two leaders to write to.
+    const isSpoiled = next === 'write-both' && !keepsSides;
+    const isHidden = next === 'heal' && !keepsSides;
+    expect(step()?.type).toBe(isSpoiled ? 'retry' : isHidden ? undefined : next);
+    if (next !== 'heal') return;
+    await page.type('heal');
+    await awaitStep('kill');
+  },
+);
+
 it.each([
   ['write', 'split'],
   ['write kill revive', 'split'],
