@@ -4,7 +4,7 @@ import { decodeLink, type LinkedRun } from '../../play/control/run/run-link.ts';
 import { Simulator } from '../../core/sim/simulator.ts';
 import { cannotAddMessages } from '../../core/timeline/input/moves.ts';
 import { unknownNode } from '../../core/timeline/input/validate-action.ts';
-import { type Action, startsWithCuts, type TimedAction } from '../../core/timeline/run/action.ts';
+import type { Action, TimedAction } from '../../core/timeline/run/action.ts';
 import type { Run } from '../../core/timeline/run/run.ts';
 import { isSameData } from '../../core/timeline/run/world.ts';
 import { readYaml } from '../../core/yaml/yaml-file.ts';
@@ -133,7 +133,6 @@ function playMoves(
 function refuseFreeAction(action: Action, allowedMoves: readonly string[]): string | undefined {
   if (action.type === 'crash' || action.type === 'power-return' || nameMove(action) !== undefined) return undefined;
   if (action.type !== 'start-node') return `The link has an action “${action.type}” that is not a move.`;
-  if (startsWithCuts(action)) return `The link starts ${action.node} with cut links, which is not a move.`;
   return allowedMoves.includes('members') ? undefined : describeForbidden('members');
 }
 

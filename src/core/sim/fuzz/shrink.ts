@@ -238,17 +238,7 @@ function withoutUnknownNodes(run: Run): Run {
 type Rename = (node: NodeId) => NodeId | undefined;
 
 /** The fields of actions that hold names of nodes. */
-const NODE_FIELDS: ReadonlySet<string> = new Set([
-  'node',
-  'actor',
-  'from',
-  'to',
-  'with',
-  'nodes',
-  'voters',
-  'groups',
-  'cutFrom',
-]);
+const NODE_FIELDS: ReadonlySet<string> = new Set(['node', 'actor', 'from', 'to', 'with', 'nodes', 'voters', 'groups']);
 
 /** Renames the nodes of any action by the names of its fields, and removes removed nodes. Returns undefined if none is left. */
 function renamedAction(action: Action, rename: Rename): Action | undefined {

@@ -99,15 +99,17 @@ export function extendInverses(
   atUs: number,
 ): Inverses {
   let [undone, apart] = [world, cutFrom];
-  const extend = (action: Action): Action => {
-    if (apart.length === 0) return action;
-    undone = changeWorld(undone, action, atUs);
-    if (action.type !== 'heal' || action.links === undefined) return action;
+  return inverses.map((inverse) => {
+    if (apart.length === 0) return inverse;
+    // Only its end counts, because an inverse can heal a link before it cuts another.
+    undone = inverse.reduce((before, action) => changeWorld(before, action, atUs), undone);
     const joined = apart.filter((id) => sideOf(undone, id).some((other) => !cutFrom.includes(other)));
     apart = apart.filter((id) => !joined.includes(id));
-    return { ...action, links: [...action.links, ...linksBetween(node, joined)] };
-  };
-  return inverses.map((inverse) => inverse.map(extend));
+    const heal = inverse.find((action) => action.type === 'heal');
+    if (heal?.links === undefined) return inverse;
+    const links = [...heal.links, ...linksBetween(node, joined)];
+    return inverse.map((action) => (action === heal ? { ...heal, links } : action));
+  });
 }
 
 /**

@@ -16,9 +16,11 @@ export function isToldByCaption({ tone, command }: Answer, playground: Playgroun
       if (request?.outcome === undefined || wasOverwritten(playground, request)) return true;
       return request.outcome.type === 'committed' && request.outcome.result.type === 'ok';
     }
-    case 'transfer':
     case 'add-node':
     case 'membership':
+      // Only the answer says that a new node joins the sides of a partition.
+      return playground.view.world.cuts.size === 0;
+    case 'transfer':
     case 'step':
       return true;
     default:

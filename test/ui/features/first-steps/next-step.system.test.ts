@@ -333,7 +333,7 @@ it('a typed write is the first step, and the later steps do not use its value', 
 const tour = ['write', 'split', 'write-both', 'heal', 'kill', 'revive', 'learn'] as const;
 
 it.each(tour.slice(1).flatMap((next) => [true, false].map((keepsSides) => ({ next, keepsSides }))))(
-  'a node that is added before the step $next brings back no earlier step, with keepsSides $keepsSides',
+  'a node that is added before the step $next keeps that step unless it joins the sides, with keepsSides $keepsSides',
   async ({ next, keepsSides }) => {
     const { page, step, awaitStep, takeAll } = await visit(1);
     const done = tour.slice(0, tour.indexOf(next));

@@ -9,6 +9,7 @@ import { parseCommandLine } from '../../../../src/play/control/commands/parse.ts
 import { planCommand } from '../../../../src/play/control/commands/plan.ts';
 import { unsupportedReason } from '../../../../src/play/control/remote/remote-actions.ts';
 import { loadPacingRules } from '../../../../src/play/control/run/pacer.ts';
+import { isToldByCaption } from '../../../../src/ui/features/client/told-by-caption.ts';
 import { findItems, paletteItems } from '../../../../src/ui/features/palette/palette-items.ts';
 import { runOnPage } from '../../../../src/ui/state/run-on-page.ts';
 import type { Playground } from '../../../../src/ui/state/store.ts';
@@ -121,6 +122,16 @@ describe('Add', () => {
     expect([...world().cuts]).toEqual([]);
   });
 
+  it('leaves an earlier isolation when the split after it is undone', async () => {
+    const { type, click, sides, world } = await open();
+    await type('isolate 3', SPLIT);
+    await click('Add a node');
+    await type('undo', 'undo');
+    expect(sides()).toBe('n1 n2 n4 n5 n6 | n3');
+    await type('undo');
+    expect([...world().cuts]).toEqual([]);
+  });
+
   it('keeps the sides and the inverses through a reload', async () => {
     const journal = new MemoryJournal();
     const before = (await openPage(journal)).cluster;
@@ -213,10 +224,13 @@ describe('Add', () => {
     ['add', 'n6 reaches more than one side of the partition, so it joins those sides.'],
     ['members 1 2 5 6 7', 'n6 and n7 reach more than one side of the partition, so they join those sides.'],
   ])('a typed "%s" joins the sides, and says so', async (line, sentence) => {
-    const { type, world } = await open();
+    const { page, type, world } = await open();
     await type(SPLIT);
     expect(await type(line)).toContain(`. ${sentence}`);
     expect(world().cuts.size).toBe(12);
+    const parsed = parseCommandLine(line, world().nodes, page.leader, world());
+    assert('command' in parsed);
+    expect(isToldByCaption({ tone: 'info', text: '', command: parsed.command }, page.shown)).toBe(false);
     expect(await type('add')).not.toContain('side');
   });
 
