@@ -1,7 +1,7 @@
 import { capitalize, countOf } from '../../core/base/text.ts';
 import type { NodeId } from '../../core/raft/types.ts';
 import type { TimelineEvent } from '../../core/timeline/events/event.ts';
-import type { Action } from '../../core/timeline/run/action.ts';
+import { type Action, startsWithCuts } from '../../core/timeline/run/action.ts';
 import { isSameData } from '../../core/timeline/run/world.ts';
 import { leaderOf } from '../../core/timeline/view/selectors.ts';
 import type { View } from '../../core/timeline/view/view.ts';
@@ -194,6 +194,9 @@ export class Judge {
   }
 
   #countMove(action: Action): void {
+    if (action.type === 'start-node' && startsWithCuts(action)) {
+      this.#end = { broken: `${action.node} starts with cut links, which no challenge allows.` };
+    }
     const name = nameMove(action);
     if (name === undefined) return;
     if (isCounted(action)) this.#moves += 1;

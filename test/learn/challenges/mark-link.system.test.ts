@@ -108,7 +108,7 @@ it('gives no cut for free with the start of a node', async () => {
   expect(await markActions(yaml, [{ type: 'start-node', node: 'n4' }, kill])).toMatchObject({ result: 'solved' });
   expect(await markActions(yaml, [{ type: 'start-node', node: 'n4', cutFrom: ['n1'] }, kill])).toMatchObject({
     result: 'unsolved',
-    description: 'The link starts n4 with cut links, which is not a move.',
+    description: 'n4 starts with cut links, which no challenge allows.',
   });
 });
 

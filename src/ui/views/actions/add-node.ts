@@ -10,7 +10,7 @@ export function addNode(
 ): void {
   addInTurn(store, actions, () =>
     actions.change({ type: 'add-node', node: undefined, voter: options.voter }, (control) =>
-      // In a challenge, these cuts would cost no move.
+      // A challenge forbids these cuts, because they would cost no move.
       control.addNode({ ...options, keepsSides: store.getState().challenge === undefined }),
     ),
   );
