@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { describeDifference } from '../../../src/core/timeline/branches/branch.ts';
 import { describeAction } from '../../../src/core/timeline/describe/describe-action.ts';
 import { describe as describeEvent } from '../../../src/core/timeline/describe/describe.ts';
 import { nameAction, nameInverse } from '../../../src/core/timeline/describe/name-action.ts';
@@ -8,7 +9,7 @@ import { defaultRunConfig } from '../../../src/core/timeline/run/run.ts';
 import { ScenarioPlayer } from '../../../src/learn/stories/scenario-player.ts';
 import { captionOf } from '../../../src/play/narration/moment/caption.ts';
 import { describeMark, joinParts } from '../../../src/ui/views/diagram/marks.ts';
-import { narrateSteps } from '../../support/narrated.ts';
+import { narrateEvents, narrateSteps } from '../../support/narrated.ts';
 import { printReport, reportOn } from '../../support/reported.ts';
 
 const settings = { manualElections: true };
@@ -85,6 +86,20 @@ describe('A heal', () => {
       describeEvent({ atUs, actor: 'cluster', event: { type: 'action', action: healOfThree } }, view).text;
     expect(describeAt(view.atUs)).toBe('Heal n3–n1, n3–n2 and n3→n4');
     expect(describeAt(view.atUs + 1_000_000)).toBe('Heal n3–n1 and n3→n4');
+  });
+
+  it('names no link if none was cut', () => {
+    expect(describeAction({ type: 'heal', links: linksBetween('n3', ['n4']) }, tell(SPLIT).view)).toBe('heal cuts');
+  });
+
+  it('is told apart from another heal with the same name', () => {
+    const [one, other] = [healOfThree, { type: 'heal', links: linksBetween('n3', ['n1', 'n2']) } as const].map(
+      (action) =>
+        narrateEvents([{ atUs: 0, actor: 'cluster', event: { type: 'action', action } }], defaultRunConfig, 0).timeline,
+    );
+    expect(one && other && describeDifference(one, other, 0)).toContain(
+      '“heal cuts of n3” is not the same in both runs',
+    );
   });
 
   it('neither names nor counts several links if the earlier state is unknown', () => {

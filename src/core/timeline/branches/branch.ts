@@ -146,7 +146,10 @@ export function describeDifference(one: Steps, other: Steps, index: number | und
 function howTheyDiffer(one: Steps, other: Steps, index: number, first: TimelineEvent, second: TimelineEvent): string {
   const [action, otherAction] = [actionOf(first), actionOf(second)];
   if (action !== undefined && otherAction !== undefined) {
-    return `the first run has the action “${describeBriefly(action)}”, and the second one “${describeBriefly(otherAction)}”`;
+    const [name, otherName] = [describeBriefly(action), describeBriefly(otherAction)];
+    return name === otherName
+      ? `the action “${name}” is not the same in both runs`
+      : `the first run has the action “${name}”, and the second one “${otherName}”`;
   }
   const only = action ?? otherAction;
   if (only === undefined) return `${describe(first).text} in the first run, and ${describe(second).text} in the second`;

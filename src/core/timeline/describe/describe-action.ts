@@ -98,7 +98,7 @@ function describeHeal({ links, region }: ActionByType['heal'], before: Before | 
   if (links === undefined) return 'heal all cuts';
   const healed = before === undefined ? [] : listHealable(before.world, links, before.atUs);
   if (healed.length > 0) return `heal ${listedLinks(healed)}`;
-  if (countPairs(links) === 1) return `heal ${listedLinks(links)}`;
+  if (before === undefined && countPairs(links) === 1) return `heal ${listedLinks(links)}`;
   const node = findCommonEnd(links);
   return node === undefined ? 'heal cuts' : `heal cuts of ${node === CLIENTS ? 'the clients' : node}`;
 }
