@@ -1,4 +1,4 @@
-// `npm run host`, `join` and `leave`: installs the packages, and runs that command of `whitewater`, which builds itself and the site.
+// `npm run host`, `join` and `leave`: installs and builds what is needed, and runs that command of `whitewater`.
 import './node-version.mjs';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -25,7 +25,7 @@ const watch = setInterval(() => {
 
 // The installer has its own process, because it exits at once on Ctrl-C, whereas the command must stop its nodes first.
 // It prints to standard error, which keeps the output of --json clean.
-const installer = spawn(process.execPath, [join(root, 'scripts/install/install-product.mjs')], {
+const installer = spawn(process.execPath, [join(root, 'scripts/install/install-product.mjs'), process.argv[2] ?? ''], {
   stdio: ['ignore', 2, 2],
 });
 await once(installer, 'close');
@@ -37,4 +37,4 @@ process.chdir(process.env['INIT_CWD'] ?? '.');
 process.env['SPELL_WHITEWATER_AS'] = 'npm run';
 // The command starts its nodes from this path.
 process.argv[1] = join(root, 'bin/whitewater.mjs');
-await import(pathToFileURL(process.argv[1]).href);
+await import(`${pathToFileURL(process.argv[1]).href}?built`);

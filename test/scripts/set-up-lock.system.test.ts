@@ -54,6 +54,21 @@ const bundler = `const fs = require('fs');
     fs.writeFileSync('dist/index.html', 'built');
   })();`;
 
+/** The built command records that it runs, and stops its nodes on Ctrl-C. */
+const builtCommand = `import fs from 'node:fs';
+  export async function main() {
+    process.on('SIGINT', () => setImmediate(() => (console.log('Stopped the nodes'), process.exit(0))));
+    ${pauseAt('host')}
+  }`;
+
+const bundleBuilder = `import fs from 'node:fs';
+  export const isBundleFresh = async () => fs.existsSync(${JSON.stringify(join(checkout, 'dist-node/whitewater.mjs'))});
+  export async function buildBundle() {
+    ${pauseAt('bundle')}
+    fs.mkdirSync('dist-node', { recursive: true });
+    fs.writeFileSync('dist-node/whitewater.mjs', ${JSON.stringify(builtCommand)});
+  }`;
+
 const npm = `if (process.argv[2] === 'ci') {
   fs.rmSync('node_modules', { recursive: true, force: true });
   ${pauseAt('install')}
@@ -73,11 +88,12 @@ describe('the commands of a checkout', () => {
     settings = { ...(await replaceNpm(npm)), TMPDIR: temporary, CHROMIUM: process.execPath };
     await writeFiles({
       'scripts/test/fuzz.mjs': `import fs from 'node:fs'; ${pauseAt('test')}`,
-      'bin/whitewater.mjs': `import fs from 'node:fs'; ${pauseAt('host')}`,
+      'scripts/build/node-bundle.mjs': bundleBuilder,
     });
   });
 
-  const run = (script: string): Promise<Started> => start(script === TEST ? ['fuzz'] : [], settings, script);
+  const run = (script: string): Promise<Started> =>
+    start({ [TEST]: ['fuzz'], [HOST]: ['host'] }[script] ?? [], settings, script);
 
   async function runUntil(script: string, steps: string): Promise<Started> {
     const command = await run(script);
@@ -131,11 +147,89 @@ describe('the commands of a checkout', () => {
   it('npm run host waits while npm test installs, and holds no lock while it runs', async () => {
     await runUntil(TEST, 'install');
     await runUntilWaiting(HOST);
-    await allow('install', 'build');
-    await expect.poll(async () => (await readSteps()).split(' ').sort()).toEqual(['build', 'host', 'install', 'test']);
+    await allow('install', 'build', 'bundle');
+    await expect
+      .poll(async () => (await readSteps()).split(' ').sort())
+      .toEqual(['build', 'bundle', 'host', 'install', 'test']);
     const server = await run(START);
     await expect.poll(server.output).toBe(runsAt(server.port));
   });
+
+  it.each(['install', 'install bundle', 'install bundle build'])(
+    'npm start waits while npm run host is at the last step of "%s", and builds nothing',
+    async (steps) => {
+      await allow(...steps.split(' ').slice(0, -1));
+      const host = await runUntil(HOST, steps);
+      const server = await runUntilWaiting(START);
+      await allow('install', 'bundle', 'build');
+      await expectSite(server);
+      await expect.poll(readSteps).toBe('install bundle build host');
+      expect(server.output()).toBe(waiting + runsAt(server.port));
+      expect([host.output(), host.errors()]).toEqual([installing + building, installing + building]);
+    },
+  );
+
+  it('npm run host waits while npm start builds, and then builds only the command', async () => {
+    await installBundler('', bundler);
+    await runUntil(START, 'build');
+    const host = await runUntilWaiting(HOST);
+    await allow('build', 'bundle');
+    await expect.poll(readSteps).toBe('build bundle host');
+    expect(host.output()).toBe(waiting);
+  });
+
+  it.each([
+    ['join', 'bundle build host'],
+    ['leave', 'bundle host'],
+  ])('npm run %s takes the steps "%s", and prints nothing the next time', async (verb, steps) => {
+    await installBundler('', bundler);
+    await allow('bundle', 'build', 'host');
+    expect(await (await start([verb], settings, HOST)).ended).toMatchObject({ code: 0 });
+    expect(await (await start([verb], settings, HOST)).ended).toEqual({ code: 0, output: '' });
+    expect(await readSteps()).toBe(`${steps} host`);
+  });
+
+  it('npm run host builds once, also if a source stays newer than the site', async () => {
+    await installBundler('', bundler);
+    await utimes(join(checkout, 'package-lock.json'), new Date(), new Date(Date.now() + 3_600_000));
+    await allow('bundle', 'build', 'host');
+    expect(await (await run(HOST)).ended).toEqual({ code: 0, output: building });
+  });
+
+  it('npm run host does not run after a build that has failed', async () => {
+    await installBundler('', "console.log('A syntax error'); process.exit(1);");
+    await allow('bundle', 'host');
+    expect(await (await run(HOST)).ended).toEqual({
+      code: 1,
+      output: `${building}A syntax error\nThe site could not be built. See the output above.\n`,
+    });
+  });
+
+  it.runIf(isPosix).each(['bundle', 'bundle build'])(
+    'Ctrl-C ends the last step of "%s" without an error',
+    async (steps) => {
+      await installBundler('', bundler);
+      await allow(...steps.split(' ').slice(0, -1));
+      const installer = await start(['host'], settings, 'scripts/install/install-product.mjs');
+      await expect.poll(readSteps).toBe(steps);
+      await installer.stop();
+      expect(await installer.ended).toEqual({ code: 130, output: steps === 'bundle' ? '' : building });
+      expect(await readdir(temporary)).toEqual([]);
+    },
+  );
+
+  it.runIf(isPosix).each([HOST, 'bin/whitewater.mjs'])(
+    'Ctrl-C lets the command of %s stop its nodes',
+    async (script) => {
+      await installBundler('', bundler);
+      await writeFiles({ 'dist-node/whitewater.mjs': builtCommand, 'dist/index.html': 'built' });
+      await utimes(join(checkout, 'dist/index.html'), new Date(), new Date(Date.now() + 60_000));
+      const host = await start(['host'], settings, script);
+      await expect.poll(readSteps).toBe('host');
+      await host.stop();
+      expect(await host.ended).toEqual({ code: 0, output: 'Stopped the nodes\n' });
+    },
+  );
 
   it('a test that needs the site waits only if it is not fresh, and then looks again', async () => {
     await writeFiles({
