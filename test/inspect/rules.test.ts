@@ -128,6 +128,13 @@ const ruleCases: Readonly<Record<string, readonly [Case, ...Case[]]>> = {
     ['refused-log-behind', 'is behind its own', [{ type: 'refuses-vote', peer: 'b', reason: 'log-behind' }]],
   ],
   restartLoop: [['stopped-from-outside', 'was told to stop', restarts]],
+  noSockets: [
+    [
+      'too-many-open-files',
+      'a ran out of file descriptors',
+      [{ type: 'unreachable', peer: 'b', reason: 'open-files' }],
+    ],
+  ],
   failedLinks: [
     unreachable('dns', 'look-up of the name failed'),
     unreachable('refused', 'connection was refused'),

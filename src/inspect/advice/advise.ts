@@ -2,6 +2,7 @@ import { countOf } from '../../core/base/text.ts';
 import { hasUnreadLog, mostUpToDate } from '../diagnosis/disks/compare-disks.ts';
 import type { GroupAnswer } from '../model/answer.ts';
 import { type Member, nameOf, namesOf } from '../facts/members.ts';
+import { outOfFiles } from '../facts/open-files.ts';
 import { all, type Phrase, say } from '../model/phrase.ts';
 import { lostMajority } from '../diagnosis/logs/proofs.ts';
 import type { Trouble } from '../diagnosis/logs/trouble.ts';
@@ -110,10 +111,12 @@ function chooseSteps({ guide, setting, disks }: Situation, diagnosed: Diagnosed)
   // The logs alone would advise to start these peers.
   const isOutdated =
     trouble?.wayOut === 'lostPeer' && trouble.witnesses?.every((peer) => isAmong(peer, unfit)) === true;
+  // The repair of a disk would remove a peer, which does nothing about that cause. `addDisks` tells of damage instead.
+  const isOfLimit = trouble?.id === outOfFiles.id;
   return [
     look(say`Do not start ${labelsOf(unfit)} with the current data files. The comparison of the disks says why.`),
     ...(isOutdated ? [] : own),
-    ...(guide.damagedData === undefined || own.some(({ risk }) => risk === 'destroys')
+    ...(guide.damagedData === undefined || isOfLimit || own.some(({ risk }) => risk === 'destroys')
       ? waysOut
       : resolve(guide.damagedData)),
   ];

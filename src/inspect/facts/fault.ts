@@ -1,5 +1,8 @@
+import { lacksSocket } from './open-files.ts';
+
 /** An error that Go, Java, Erlang or a C library words, so that it reads the same in every system. */
 export type Fault =
+  | { readonly type: 'too-many-open-files' }
   | { readonly type: 'name-look-up'; readonly host: string | undefined }
   | { readonly type: 'certificate-dates'; readonly dates: Dates | undefined };
 
@@ -21,10 +24,12 @@ const DATES = /current time (\d{4}-[\dTZ:+-]+[\dZ]) is (before|after) (\d{4}-[\d
 
 /** Faults with the same subject are about the same host or certificate. */
 export function subjectOf(fault: Fault | undefined): string | undefined {
-  return fault && `${fault.type} ${(fault.type === 'name-look-up' ? fault.host : fault.dates?.limit) ?? ''}`;
+  if (fault === undefined || fault.type === 'too-many-open-files') return fault?.type;
+  return `${fault.type} ${(fault.type === 'name-look-up' ? fault.host : fault.dates?.limit) ?? ''}`;
 }
 
 export function faultIn(text: string): Fault | undefined {
+  if (lacksSocket(text)) return { type: 'too-many-open-files' };
   const isCertificate = CERTIFICATE.test(text);
   if (!(isCertificate || LOOK_UP.test(text)) || NOT_FOR_RAFT.test(text)) return undefined;
   if (isCertificate) {

@@ -1,4 +1,5 @@
 import type { NetworkReason } from '../model/fact.ts';
+import { lacksSocket } from './open-files.ts';
 
 const fieldPatterns = new Map<string, RegExp>();
 
@@ -55,5 +56,7 @@ const networkErrors: readonly (readonly [NetworkReason, RegExp])[] = [
 
 /** Classifies the network error in a line, as Go, Java and C word it. */
 export function networkReasonIn(text: string): NetworkReason {
+  // A look-up needs a socket too.
+  if (lacksSocket(text)) return 'open-files';
   return networkErrors.find(([, pattern]) => pattern.test(text))?.[0] ?? 'unknown';
 }

@@ -1,6 +1,7 @@
 import type { LineFacts, LogFile, LogLine, SystemReader } from '../model/evidence.ts';
 import type { FactPattern } from '../model/fact.ts';
 import type { KnownMessage } from '../model/known-message.ts';
+import { markFatalLimits, outOfFiles } from './open-files.ts';
 
 export type FactsByLine = ReadonlyMap<LogLine, LineFacts>;
 
@@ -19,7 +20,7 @@ function rowsOf({ facts = [], messages = [] }: SystemReader): readonly (FactPatt
 
 /** The parts of lines that the tables of a system need. */
 export function factWordsOf(system: SystemReader): readonly string[] {
-  return rowsOf(system).flatMap(({ words }) => words);
+  return [...rowsOf(system), outOfFiles].flatMap(({ words }) => words);
 }
 
 /** Applies the tables of all systems in one pass. */
@@ -46,6 +47,7 @@ export function readFacts(
       found.set(line, known);
     }
   }
+  markFatalLimits(logs, [...bySystem.values()]);
   return bySystem;
 }
 

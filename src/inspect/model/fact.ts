@@ -1,6 +1,6 @@
-/** Why a peer cannot be reached. `silent`: it has not answered for a while, and the line has no error. */
+/** Why a peer cannot be reached. `silent`: it has not answered for a while, and the line has no error. `open-files`: the caller has no file descriptor left. */
 export type NetworkReason =
-  'refused' | 'timeout' | 'dns' | 'tls' | 'no-route' | 'closed' | 'silent' | 'other-cluster' | 'unknown';
+  'refused' | 'timeout' | 'dns' | 'tls' | 'no-route' | 'closed' | 'silent' | 'other-cluster' | 'open-files' | 'unknown';
 
 /** The state of the seal of Vault in a line. `logged`: the level of the log would show an unsealing. */
 export type SealState =

@@ -1,12 +1,21 @@
 import { type Fault, faultIn } from '../../facts/fault.ts';
 import { addressOf } from '../../facts/members.ts';
+import { COMPARE_WITH_LIMIT } from '../../facts/open-files.ts';
 import { type Phrase, say } from '../../model/phrase.ts';
-import { look, type Step } from '../../model/step.ts';
+import { look, mapStep, type Step } from '../../model/step.ts';
 import { quote, type Spot } from './spots.ts';
 import type { LoggedServer } from './logged-server.ts';
 import type { Trouble } from './trouble.ts';
 
+export const compareWithLimit: Step<Phrase> = mapStep(COMPARE_WITH_LIMIT, (text) => [text]);
+
 export function explainFault(fault: Fault): { readonly text: Phrase; readonly step: Step<Phrase> } {
+  if (fault.type === 'too-many-open-files') {
+    return {
+      text: say`The server could not open a socket, because it has run out of file descriptors.`,
+      step: compareWithLimit,
+    };
+  }
   if (fault.type === 'name-look-up') {
     return {
       text: say`The DNS look-up of ${fault.host === undefined ? say`a name` : addressOf(fault.host)} failed.`,
@@ -40,8 +49,9 @@ export function explainFault(fault: Fault): { readonly text: Phrase; readonly st
 /** The host or the dates in a line, as a further sentence. A known message holds nothing from its line. */
 export function detailOf({ line }: Spot): Phrase {
   const fault = faultIn(line.text);
-  const detail = fault?.type === 'name-look-up' ? fault.host : fault?.dates;
-  return fault === undefined || detail === undefined ? [] : say` ${explainFault(fault).text}`;
+  if (fault === undefined || fault.type === 'too-many-open-files') return [];
+  const detail = fault.type === 'name-look-up' ? fault.host : fault.dates;
+  return detail === undefined ? [] : say` ${explainFault(fault).text}`;
 }
 
 /** A server also calls services that Raft does not need. So a fault in an unknown message is no cause while there is a leader. */

@@ -2,10 +2,11 @@ import { change, look } from '../../model/step.ts';
 import type { NetworkReason } from '../../model/fact.ts';
 import type { KnownMessage } from '../../model/known-message.ts';
 import { addressOf, type Member, nameOf, namesOf } from '../../facts/members.ts';
+import { outOfFiles } from '../../facts/open-files.ts';
 import { all, duration, type Phrase, say, times, wordsOf } from '../../model/phrase.ts';
 import { changedScheme } from './changed-scheme.ts';
 import { endedBy } from './crashes.ts';
-import { detailOf, unexplainedFaults } from './faults.ts';
+import { compareWithLimit, detailOf, unexplainedFaults } from './faults.ts';
 import { weighByDuration } from './message-weights.ts';
 import { frequentChanges, loopbackPeers, silentPeers, wrongAddress } from './proofs.ts';
 import { isCrashOver, recurs, restartLoop } from './restarts.ts';
@@ -40,6 +41,7 @@ export const rules: Readonly<Record<string, Rule>> = {
   deposed,
   refusedVotes,
   restartLoop,
+  noSockets,
   failedLinks: brokenLinks('dns', 'refused', 'no-route', 'timeout', 'silent', 'closed', 'unknown'),
   unansweredVotes,
   rejectedCandidate,
@@ -238,6 +240,7 @@ const linkTexts: Readonly<Record<NetworkReason, readonly [why: Phrase, nextStep:
     say`: they belong to different clusters`,
     say`find out which side was started with the data or the settings of another cluster.`,
   ],
+  'open-files': [[], []],
   closed: [say`: the connection was closed`, CHECK_PEER],
   silent: [[], CHECK_PEER],
   unknown: [[], CHECK_PEER],
@@ -292,6 +295,18 @@ function brokenLinks(...reasons: readonly NetworkReason[]): Rule {
       }),
     );
   };
+}
+
+/** The fault is the server's own, so no step is about its peers. */
+function noSockets(server: LoggedServer): readonly Trouble[] {
+  return brokenLinks('open-files')(server).map((trouble) => ({
+    ...trouble,
+    id: outOfFiles.id,
+    text: say`${nameOf(server.self)} ran out of file descriptors. ${trouble.text}`,
+    steps: [compareWithLimit],
+    wayOut: undefined,
+    witnesses: [],
+  }));
 }
 
 function unansweredVotes(server: LoggedServer): readonly Trouble[] {

@@ -209,6 +209,11 @@ export function isError(text: string): boolean {
   return level === '' ? /(?:^|\s)(?:[Ee]rror[ :=]|[Ff]ailed to )/.test(head) : /[efp]/.test(level);
 }
 
+/** Go repeats the message of the fatal line that the logger has just written, without its other fields. */
+export function isEchoOf(text: string, fatalLine: string): boolean {
+  return text.startsWith('panic: ') && fatalLine.includes(text.slice('panic: '.length).replace(/ \[recovered.*/, ''));
+}
+
 /** Every fatal line, and every error that is not explained. */
 export type Failures = ReadonlyMap<LogLine, 'fatal' | 'error'>;
 
@@ -226,10 +231,7 @@ export function findAlarms(
     const isException = isTraceback && /^[\w.]+(?:Error|Exception)\b/.test(text);
     isTraceback = text.startsWith(TRACEBACK) || (isTraceback && text.startsWith(' '));
     if (isException || fatalKindOf(text) !== undefined) {
-      // Go repeats the message that the logger has just written.
-      const isEcho =
-        text.startsWith('panic: ') && lastFatal.includes(text.slice('panic: '.length).replace(/ \[recovered.*/, ''));
-      if (!isEcho) count(fatal, line);
+      if (!isEchoOf(text, lastFatal)) count(fatal, line);
       failures.set(line, 'fatal');
       lastFatal = text.startsWith('panic: ') ? '' : text;
     } else if (!isExplained(line)) {

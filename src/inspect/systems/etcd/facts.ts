@@ -320,7 +320,9 @@ const OTHER_SCHEME =
 /** A port with TLS can also just close a call without it. Returns undefined if the line does not tell how a new call ends. */
 function fitsScheme(text: string, reason: NetworkReason): boolean | undefined {
   if (OTHER_SCHEME.test(text)) return true;
-  if (reason === 'unknown' || (reason === 'closed' && LOST_CONNECTION.test(text))) return undefined;
+  if (reason === 'unknown' || reason === 'open-files' || (reason === 'closed' && LOST_CONNECTION.test(text))) {
+    return undefined;
+  }
   return reason === 'closed';
 }
 

@@ -1,0 +1,134 @@
+import { describe, expect, it } from 'vitest';
+import { advise } from '../../src/inspect/advice/advise.ts';
+import { rankTroubles } from '../../src/inspect/diagnosis/logs/rank-troubles.ts';
+import { memoryFile, type StoredMember } from '../../src/inspect/model/evidence.ts';
+import { answerOf } from '../../src/inspect/report/describe-diagnosis.ts';
+import { readEvidence } from '../../src/inspect/report/report.ts';
+import { etcd } from '../../src/inspect/systems/etcd/etcd.ts';
+import { serversOf } from './said-lines.ts';
+
+const CAUSE = 'too-many-open-files';
+const EMFILE = 'too many open files';
+
+function answer(...texts: readonly string[]) {
+  const report = readEvidence([memoryFile('a.log', Buffer.from(texts.join('\n')))]);
+  const group = report && answerOf(report).groups[0];
+  if (group === undefined) throw new Error('The log has no answer.');
+  return group;
+}
+
+const ONLY_LOOKS = [{ risk: 'looks', commands: ['ls /proc/PID/fd | wc -l', "grep 'open files' /proc/PID/limits"] }];
+
+describe('The error of a link', () => {
+  /** A candidate of Nomad whose calls to both peers end with one error in each round. */
+  const campaign = (...errors: readonly string[]): readonly string[] =>
+    errors.flatMap((error, round) => {
+      const head = `2024-03-01T06:50:0${round}.000Z`;
+      return [
+        `${head} [INFO]  nomad.raft: entering candidate state: node="Node at 192.0.2.1:4647 [Candidate]" term=${round + 2}`,
+        ...[2, 3].map(
+          (peer) =>
+            `${head} [ERROR] nomad.raft: failed to make requestVote RPC: target="{Voter s${peer} 192.0.2.${peer}:4647}" error="${error}" term=${round + 2}`,
+        ),
+      ];
+    });
+  const noSocket = `dial tcp 192.0.2.2:4647: socket: ${EMFILE}`;
+  const refused = 'dial tcp 192.0.2.2:4647: connect: connection refused';
+
+  it.each([
+    [noSocket],
+    [`dial tcp: lookup s2.test on 192.0.2.53:53: dial udp 192.0.2.53:53: socket: ${EMFILE}`],
+    [`accept tcp 192.0.2.1:4647: accept4: ${EMFILE}`],
+    [refused, noSocket],
+    [noSocket, 'EOF'],
+  ])('%s is blamed on the server itself, with one step that only looks', (...errors) => {
+    const { cause, steps, missing } = answer(...campaign(errors[0], ...errors));
+    expect(cause?.id).toBe(CAUSE);
+    expect(cause?.text).toMatch(/^192\.0\.2\.1:4647 ran out of file descriptors\. \S+ could not reach s2 .* and s3/);
+    expect(steps).toMatchObject(ONLY_LOOKS);
+    expect(missing).toBeUndefined();
+  });
+
+  it.each([
+    ['unreachable-refused', [noSocket, refused]],
+    ['unreachable-unknown', [`open /data/raft/snapshots: ${EMFILE}`]],
+    ['unreachable-unknown', [`${noSocket} in system`]],
+  ])('is %s after %j', (id, errors) => {
+    expect(answer(...campaign(...errors)).cause?.id).toBe(id);
+  });
+
+  it('comes before the failed links of other servers', () => {
+    const servers = serversOf({
+      a: [{ type: 'unreachable', peer: 'b', reason: 'dns' }],
+      b: [{ type: 'unreachable', peer: 'a', reason: 'open-files' }],
+    });
+    expect(rankTroubles(servers, servers, undefined).lasting.map(({ id }) => id)).toEqual([CAUSE, 'unreachable-dns']);
+  });
+
+  it.each([
+    ['open-files', false],
+    ['timeout', true],
+  ] as const)('%s beside an unfit disk gets a destructive step: %s', (reason, isDestructive) => {
+    const servers = serversOf({ a: [{ type: 'unreachable', peer: 'b', reason }] });
+    const [trouble] = rankTroubles(servers, servers, undefined).lasting;
+    const disks = [{ label: 'c', disk: { danger: 'It is cut short.' } }] as unknown as StoredMember[];
+    const situation = { guide: etcd.guide ?? {}, setting: { product: 'etcd', version: undefined }, disks, rivals: [] };
+    const { steps } = advise(situation, { trouble, health: 'down', servers });
+    expect(steps.some(({ risk }) => risk === 'destroys')).toBe(isDestructive);
+  });
+
+  it('is named in a log whose only error is a connection that was not accepted', () => {
+    const { cause, steps } = answer(
+      ...campaign(noSocket).slice(0, 1),
+      `2024-03-01T06:50:01.000Z [ERROR] nomad.rpc: failed to accept RPC conn: error="accept tcp 192.0.2.1:4647: accept4: ${EMFILE}"`,
+    );
+    expect(cause).toMatchObject({ id: CAUSE, basis: 'inferred' });
+    expect(new Set(steps.map(({ risk }) => risk))).toEqual(new Set(['looks']));
+  });
+});
+
+describe('A fatal line', () => {
+  const RECOVERY = 'failed to recover v3 backend from snapshot';
+  const zap = (level: string, msg: string, error: string): string =>
+    JSON.stringify({ level, ts: '2024-03-01T06:50:01.000Z', caller: 'etcdserver/server.go:515', msg, error });
+  const start = zap('info', 'starting an etcd server', '');
+
+  it.each([
+    [zap('fatal', 'failed to purge snap file', `open member/snap: ${EMFILE}`)],
+    [`2024-03-01 06:50:01.000000 C | etcdserver: failed to purge wal file open member/wal: ${EMFILE}`],
+    [zap('panic', RECOVERY, `open member/snap: ${EMFILE}`), `panic: ${RECOVERY}`],
+  ])('names the limit, and no bug or damage: %s', (...lines) => {
+    const { cause, steps, others } = answer(start, ...lines);
+    expect(cause).toMatchObject({ id: CAUSE, text: 'The server has run out of file descriptors.' });
+    expect(steps).toMatchObject(ONLY_LOOKS);
+    expect(others).toEqual([]);
+  });
+
+  it.each([`open member/snap: ${EMFILE} in system`, `inotify_init: ${EMFILE}`, `failed to create watcher: ${EMFILE}`])(
+    'with “%s” is of another limit',
+    (error) => {
+      expect(answer(start, zap('fatal', 'failed to start', error)).cause?.id).toBe('crash');
+    },
+  );
+
+  it('keeps its known message without these words, also after an earlier end at the limit', () => {
+    const damage = [zap('panic', RECOVERY, 'snap: snapshot file does not exist'), `panic: ${RECOVERY}`];
+    const { cause } = answer(start, ...damage);
+    expect(cause?.id).toMatch(/^etcd-/);
+    const limit = zap('panic', RECOVERY, `open member/snap: ${EMFILE}`);
+    expect(answer(start, limit, `panic: ${RECOVERY}`, start, ...damage).cause?.id).toBe(cause?.id);
+  });
+
+  it('of another program in the journal is not blamed on the server', () => {
+    const lines = [
+      'Mar 01 06:50:00 node-1 etcd[812]: raft2024/03/01 06:50:00 INFO: 8e9e05c52164694d became leader at term 2',
+      `Mar 01 06:50:01 node-1 dockerd[90]: panic: open /var/lib/docker: ${EMFILE}`,
+    ];
+    expect(answer(...lines)).toMatchObject({ health: 'healthy', cause: undefined });
+  });
+
+  it('needs no other line', () => {
+    const line = `Mar 01 06:50:01 node-1 etcd[812]: ${zap('fatal', 'failed to purge snap file', `open snap: ${EMFILE}`)}`;
+    expect(answer(line).cause?.id).toBe(CAUSE);
+  });
+});
