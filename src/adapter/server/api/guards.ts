@@ -100,6 +100,12 @@ export function toProblem({ statusCode = 500, code }: Pick<FastifyError, 'status
   if (statusCode === problemTypes['too-large'].status) {
     return new Problem('too-large', 'The body is too large; nothing was changed.');
   }
+  if (code === 'FST_ERR_BAD_URL') {
+    return new Problem(
+      'bad-request',
+      'The path is not valid percent-encoded UTF-8; nothing was changed. Write a % as %25.',
+    );
+  }
   if (statusCode >= 400 && statusCode < 500) {
     return new Problem('bad-request', `The request is invalid (${code}); nothing was changed.`);
   }

@@ -111,9 +111,21 @@ describe('/kv/{key}', () => {
       type: 'urn:whitewater:problem:refused',
       status: 409,
     });
-    expect(await parseProblem(await fetch(`${node.url}/kv/%ff`))).toMatchObject({ status: 400 });
     expect(await parseProblem(await fetch(`${node.url}/kv/`))).toMatchObject({ status: 400 });
   });
+
+  it.each(['kv/a%zz', 'kv/100%', 'kv/%ff', 'kv/%E0%A4/append'])(
+    'says how to write a % after the path %s',
+    async (path) => {
+      const method = path.endsWith('append') ? 'POST' : 'PUT';
+      expect(await parseProblem(await fetch(`${node.url}/${path}`, { method, body: '1' }))).toMatchObject({
+        type: 'urn:whitewater:problem:bad-request',
+        status: 400,
+        detail: 'The path is not valid percent-encoded UTF-8; nothing was changed. Write a % as %25.',
+      });
+      expect((await fetch(`${node.url}/kv/100%25`, { method: 'PUT', body: '1' })).ok).toBe(true);
+    },
+  );
 
   it('answers writes of plain keys like those of percent-encoded keys', async () => {
     const answerTo = async (path: string, body: BodyInit): Promise<object> => {
