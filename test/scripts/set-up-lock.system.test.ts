@@ -62,11 +62,12 @@ const builtCommand = `import fs from 'node:fs';
   }`;
 
 const bundleBuilder = `import fs from 'node:fs';
-  export const isBundleFresh = async () => fs.existsSync(${JSON.stringify(join(checkout, 'dist-node/whitewater.mjs'))});
+  const bundle = new URL('../../dist-node/whitewater.mjs', import.meta.url);
+  export const isBundleFresh = async () => fs.existsSync(bundle);
   export async function buildBundle() {
     ${pauseAt('bundle')}
-    fs.mkdirSync('dist-node', { recursive: true });
-    fs.writeFileSync('dist-node/whitewater.mjs', ${JSON.stringify(builtCommand)});
+    fs.mkdirSync(new URL('.', bundle), { recursive: true });
+    fs.writeFileSync(bundle, ${JSON.stringify(builtCommand)});
   }`;
 
 const npm = `if (process.argv[2] === 'ci') {
