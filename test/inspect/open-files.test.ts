@@ -77,13 +77,36 @@ describe('The error of a link', () => {
     expect(steps.some(({ risk }) => risk === 'destroys')).toBe(isDestructive);
   });
 
-  it('is named in a log whose only error is a connection that was not accepted', () => {
-    const { cause, steps } = answer(
-      ...campaign(noSocket).slice(0, 1),
-      `2024-03-01T06:50:01.000Z [ERROR] nomad.rpc: failed to accept RPC conn: error="accept tcp 192.0.2.1:4647: accept4: ${EMFILE}"`,
-    );
-    expect(cause).toMatchObject({ id: CAUSE, basis: 'inferred' });
-    expect(new Set(steps.map(({ risk }) => risk))).toEqual(new Set(['looks']));
+  const logError = (text: string): string => `2024-03-01T06:50:05.000Z [ERROR] ${text}`;
+  const notAccepted = logError(
+    `nomad.rpc: failed to accept RPC conn: error="accept tcp 192.0.2.1:4647: accept4: ${EMFILE}"`,
+  );
+
+  it.each([
+    'entering candidate state: node="Node at 192.0.2.1:4647 [Candidate]" term=2',
+    'entering follower state: follower="Node at 192.0.2.1:4647 [Follower]" leader-address=192.0.2.2:4647 leader-id=s2',
+  ])('is named for a connection that was not accepted after "%s"', (state) => {
+    const { cause, steps } = answer(`2024-03-01T06:50:00.000Z [INFO]  nomad.raft: ${state}`, notAccepted);
+    expect(cause).toMatchObject({ id: CAUSE, text: '192.0.2.1:4647 ran out of file descriptors.' });
+    expect(steps).toMatchObject(ONLY_LOOKS);
+  });
+
+  it('is told once if a connection was not accepted either, and yields to a later error of the links', () => {
+    expect(answer(...campaign(noSocket), notAccepted)).toMatchObject({ cause: { id: CAUSE }, others: [] });
+    const [first = '', ...later] = campaign(noSocket, refused);
+    expect(answer(first, notAccepted.replace(':05.', ':00.'), ...later).cause?.id).toBe('unreachable-refused');
+  });
+
+  it('comes before a known message that only tells what else has failed', () => {
+    const snapshot = (error: string): string =>
+      logError(`nomad.raft: failed to take snapshot: error="open state.bin: ${error}"`);
+    expect(answer(...campaign(noSocket), snapshot(EMFILE))).toMatchObject({ cause: { id: CAUSE }, steps: ONLY_LOOKS });
+    expect(answer(...campaign(noSocket), snapshot('permission denied')).cause?.id).toMatch(/snapshot/);
+  });
+
+  it('is not blamed on a server that quotes the one that it has called', () => {
+    const quoted = logError(`nomad.rpc: call failed: error="rpc error making call: failed to get conn: ${noSocket}"`);
+    expect(answer(...campaign(noSocket).slice(0, 1), quoted).cause?.id).not.toBe(CAUSE);
   });
 });
 
@@ -125,6 +148,14 @@ describe('A fatal line', () => {
       `Mar 01 06:50:01 node-1 dockerd[90]: panic: open /var/lib/docker: ${EMFILE}`,
     ];
     expect(answer(...lines)).toMatchObject({ health: 'healthy', cause: undefined });
+  });
+
+  it('is known in its echo behind the time of a container runtime', () => {
+    const lines = [start, zap('panic', RECOVERY, `open member/snap: ${EMFILE}`), `panic: ${RECOVERY}`];
+    expect(answer(...lines.map((line) => `2024-03-01T06:50:01.000000000Z stderr F ${line}`))).toMatchObject({
+      cause: { id: CAUSE },
+      others: [],
+    });
   });
 
   it('needs no other line', () => {

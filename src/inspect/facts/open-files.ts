@@ -7,19 +7,21 @@ import { fatalKindOf, isEchoOf } from '../read/logs/alarms.ts';
 /** "In system" is the limit of the whole machine. Linux gives the same error at its limit of inotify instances. */
 const OTHER_LIMIT = /too many open files in system|inotify|fsnotify|watcher: too many open files/i;
 const OF_SOCKET = /\b(?:socket|accept4?(?: tcp[46]? \S+)?): too many open files/i;
+/** Consul quotes the error of the server that it has called after these words. */
+const OF_CALLED_SERVER = 'rpc error making call';
 const WORDS = 'oo many open files';
 
-function mentionsLimit(text: string): boolean {
+export function mentionsLimit(text: string): boolean {
   return text.includes(WORDS) && !OTHER_LIMIT.test(text);
 }
 
 /** Returns true if the writer of the line could not open or accept a connection. Any other error of an RPC can be the peer's. */
 export function lacksSocket(text: string): boolean {
-  return mentionsLimit(text) && OF_SOCKET.test(text);
+  return mentionsLimit(text) && OF_SOCKET.test(text) && !text.includes(OF_CALLED_SERVER);
 }
 
 export const COMPARE_WITH_LIMIT = look(
-  'Compare the number of open files of that server with its limit. PID is the ID of its process, so if that has ended, look after its next start.',
+  'Compare the number of open files of that server with its limit. PID is the ID of its process. If that has ended, run these commands after its next start.',
   'ls /proc/PID/fd | wc -l',
   "grep 'open files' /proc/PID/limits",
 );
@@ -54,7 +56,8 @@ function markLines({ lines }: LogFile, found: Map<LogLine, LineFacts>): void {
   let last: string | undefined;
   for (const line of lines) {
     const { text } = line;
-    const isEcho = last !== undefined && isEchoOf(text, last);
+    // The time that a container runtime has added stays in the text.
+    const isEcho = last !== undefined && isEchoOf(text.replace(/^.*?(?=panic: )/, ''), last);
     if (!isEcho && !mentionsLimit(text)) {
       if (last !== undefined && fatalKindOf(text) !== undefined) last = undefined;
       continue;

@@ -57,7 +57,11 @@ export function detailOf({ line }: Spot): Phrase {
 /** A server also calls services that Raft does not need. So a fault in an unknown message is no cause while there is a leader. */
 export function unexplainedFaults(server: LoggedServer): readonly Trouble[] {
   if (server.leadership !== undefined) return [];
-  return [...server.faults.values()].map((series) => {
+  const isOnLinks = server.brokenLinks().some(({ reason }) => reason === 'open-files');
+  const faults = [...server.faults.values()].filter(
+    ({ fault }) => !(isOnLinks && fault.type === 'too-many-open-files'),
+  );
+  return faults.map((series) => {
     const { text, step } = explainFault(series.fault);
     return {
       id: series.fault.type,

@@ -1,3 +1,4 @@
+import { mentionsLimit, outOfFiles } from '../../facts/open-files.ts';
 import type { KnownMessage } from '../../model/known-message.ts';
 import type { LoggedServer } from './logged-server.ts';
 import type { Series, Spot } from './spots.ts';
@@ -12,6 +13,10 @@ export function weighByDuration(
   { first, last, count }: Series,
 ): KnownMessage {
   if (count < (message.minCount ?? 0)) return { ...message, weight: 'noise' };
+  // The message names what has failed, and its steps are for other causes of that.
+  if (message.weight === 'cause' && message.isFatal !== true && mentionsLimit(last.line.text)) {
+    return { ...message, steps: outOfFiles.steps, weight: 'symptom' };
+  }
   if (message.ifLasting === undefined || leadership === undefined) return message;
   const isLasting = count > 2 && last.ms - Math.max(first.ms, leadership.spot.ms) > LASTING_MS;
   return isLasting ? { ...message, ...message.ifLasting, weight: 'cause' } : message;

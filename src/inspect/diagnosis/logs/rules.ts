@@ -240,6 +240,7 @@ const linkTexts: Readonly<Record<NetworkReason, readonly [why: Phrase, nextStep:
     say`: they belong to different clusters`,
     say`find out which side was started with the data or the settings of another cluster.`,
   ],
+  // `noSockets` has the reason and the step.
   'open-files': [[], []],
   closed: [say`: the connection was closed`, CHECK_PEER],
   silent: [[], CHECK_PEER],
@@ -297,16 +298,23 @@ function brokenLinks(...reasons: readonly NetworkReason[]): Rule {
   };
 }
 
-/** The fault is the server's own, so no step is about its peers. */
+/**
+ * The fault is the server's own, so no step is about its peers. A line that names no link counts only while no link is broken, because
+ * a call that ends with another error has had a socket.
+ */
 function noSockets(server: LoggedServer): readonly Trouble[] {
-  return brokenLinks('open-files')(server).map((trouble) => ({
-    ...trouble,
-    id: outOfFiles.id,
-    text: say`${nameOf(server.self)} ran out of file descriptors. ${trouble.text}`,
-    steps: [compareWithLimit],
-    wayOut: undefined,
-    witnesses: [],
+  const found = { id: outOfFiles.id, steps: [compareWithLimit], wayOut: undefined, witnesses: [] };
+  const text = say`${nameOf(server.self)} ran out of file descriptors.`;
+  const ofLinks = brokenLinks('open-files')(server).map((link) => ({
+    ...link,
+    ...found,
+    text: say`${text} ${link.text}`,
   }));
+  const series = server.faults.get('too-many-open-files');
+  if (series === undefined || server.brokenLinks().length > 0) return ofLinks;
+  const { last } = series;
+  const isPast = !server.isRecent(last) || isOvertaken(server, last, 'symptom');
+  return [...ofLinks, { ...found, basis: 'seen', text, lines: quote(series), last, isPast }];
 }
 
 function unansweredVotes(server: LoggedServer): readonly Trouble[] {
