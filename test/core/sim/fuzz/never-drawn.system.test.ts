@@ -17,6 +17,7 @@ const reasons: Record<string, string> = {
   'action.change-message.change.duplicate.copy': 'It only names a second copy of the same moment.',
   'action.set-regions.regions': 'It only sets latencies, as `config.regions` and `move` do.',
   'action.kill.reason': 'It changes only the words for the kill.',
+  'action.start-node.cutFrom': 'It only cuts links, as `cut` does.',
   'action.crash': 'The simulator adds it when a drawn disk fails.',
 };
 

@@ -80,8 +80,8 @@ describe('The menus', () => {
     await advanceBy();
     expect(offered('n6')).toEqual(['Promote to voter', 'Remove from cluster']);
     expect(addNodeItems(view())).toEqual([
-      { label: 'Add a node', command: { type: 'add-node', node: undefined, voter: true }, reason: undefined },
-      { label: 'Add a learner', command: { type: 'add-node', node: undefined, voter: false }, reason: undefined },
+      { label: 'Add a node', voter: true, reason: undefined },
+      { label: 'Add a learner', voter: false, reason: undefined },
     ]);
     await screen.control.removeNode('n6');
     await advanceBy(100);

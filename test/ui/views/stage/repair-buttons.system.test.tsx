@@ -29,6 +29,8 @@ test('Revive all leaves a node down that was shut down after its removal', async
   screen = await drawScreen(<CutControls />);
   await screen.playTo(1_000);
   const { control } = screen;
+  await act(() => control.removeNode('n2'));
+  await screen.playTo(2_000);
   await act(() => control.act({ type: 'kill', node: 'n2', reason: 'removed' }));
   for (const node of ['n3', 'n4']) await act(() => control.kill(node));
   await screen.frame();
