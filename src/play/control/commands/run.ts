@@ -69,10 +69,10 @@ export async function runCommand(
         voter && !force
           ? `The leader adds ${added}. It becomes a voter once it has caught up.`
           : `The leader adds ${added} as a ${voter ? 'voter' : 'learner'}.`;
-      return withAnswer(started, done);
+      return withWarning(started, done);
     }
     case 'membership':
-      return withAnswer(membershipStarted(command.change), await control.carryOut(command));
+      return withWarning(membershipStarted(command.change), await control.carryOut(command));
     case 'play':
       await control.play();
       return (await isReal(control)) ? 'The view continues.' : 'The clock runs.';
@@ -129,8 +129,9 @@ export async function runCommand(
   }
 }
 
-function withAnswer(sentence: string, { answer }: CarriedOut): string {
-  return answer === undefined ? sentence : `${sentence} ${answer}`;
+/** The warning comes first, because a phone shows only two lines. */
+function withWarning(sentence: string, { answer }: CarriedOut): string {
+  return answer === undefined ? sentence : `${answer} ${sentence}`;
 }
 
 async function deliverAll(control: ClusterControl): Promise<string> {

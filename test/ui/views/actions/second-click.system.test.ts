@@ -226,7 +226,7 @@ describe('Add', () => {
   ])('a typed "%s" joins the sides, and says so', async (line, sentence) => {
     const { page, type, world } = await open();
     await type(SPLIT);
-    expect(await type(line)).toContain(`. ${sentence}`);
+    expect((await type(line)).split(' The leader ')[0]).toBe(sentence);
     expect(world().cuts.size).toBe(12);
     const parsed = parseCommandLine(line, world().nodes, page.leader, world());
     assert('command' in parsed);
