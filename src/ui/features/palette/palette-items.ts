@@ -171,7 +171,8 @@ const screenItems: readonly (PaletteItem & { readonly programLimit?: string })[]
 
 const reviveAllItem: PaletteItem = {
   label: 'Revive all',
-  group: 'Cluster',
+  // The typed line above it has the same words, and starts removed nodes too.
+  group: 'Except removed nodes',
   run: ({ store, actions }) => reviveAll(store, actions),
   reason: undefined,
 };

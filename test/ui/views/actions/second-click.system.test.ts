@@ -274,8 +274,10 @@ describe('Revive all', () => {
   const listUp = ({ nodes, machines }: World): string => nodes.filter((id) => machines[id]?.status === 'up').join(' ');
 
   it('leaves a removed node down, and a typed line starts it', async () => {
-    const { type, click, world } = await open();
+    const { page, type, click, world } = await open();
     await type('kill 4', 'remove 4', 'kill 1 5');
+    const rows = findItems('revive all', paletteItems(page.shown), page.shown);
+    expect(rows.map(({ group }) => group)).toEqual(['Run this command', 'Except removed nodes']);
     await click('Revive all');
     expect(listUp(world())).toBe('n1 n2 n3 n5');
     await type('revive all');
