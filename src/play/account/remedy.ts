@@ -1,7 +1,7 @@
 import { isVoter, type NodeId } from '../../core/raft/types.ts';
 import type { Action } from '../../core/timeline/run/action.ts';
 import { linksAmong, linkState, sidesOf } from '../../core/timeline/run/links.ts';
-import { changeWorld, losesAll, type World } from '../../core/timeline/run/world.ts';
+import { worldAfter, losesAll, type World } from '../../core/timeline/run/world.ts';
 import { presentConfiguration } from '../../core/timeline/view/membership.ts';
 import type { NodeView, View } from '../../core/timeline/view/view.ts';
 import { endOfLog } from './elections.ts';
@@ -128,7 +128,7 @@ function helps(context: ViewContext, { healsCuts, endsLoss }: Repair, nodes: rea
   actions.push({ type: 'set-elections', isManual: false });
   if (healsCuts) actions.push({ type: 'heal', links: undefined });
   if (endsLoss) actions.push({ type: 'set-links', links: undefined, quality: { loss: 0 } });
-  const world = actions.reduce((before, action) => changeWorld(before, action, nowUs), view.world);
+  const world = worldAfter(view.world, actions, nowUs);
   const repaired = { ...context, view: { ...view, world } };
   return sidesOf(world).some((side) => judgeByRaft(repaired, side).type === 'can');
 }

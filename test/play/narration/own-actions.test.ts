@@ -6,13 +6,12 @@ import { excerptOf } from '../../../src/core/timeline/export/excerpt.ts';
 import { checkRun } from '../../../src/core/timeline/input/run-file.ts';
 import type { Action, DirectedLink } from '../../../src/core/timeline/run/action.ts';
 import { defaultRunConfig, type Run, RUN_VERSION } from '../../../src/core/timeline/run/run.ts';
-import { initialWorld } from '../../../src/core/timeline/run/world.ts';
+import { initialWorld, worldAfter } from '../../../src/core/timeline/run/world.ts';
 import { ActionLog } from '../../../src/play/control/run/action-log.ts';
 import { captionOf } from '../../../src/play/narration/moment/caption.ts';
 import { describeOnScreen } from '../../../src/play/narration/names/event-words.ts';
 import { createReport } from '../../../src/play/reports/report.ts';
 import { describeMark, joinParts, nameMark } from '../../../src/ui/views/diagram/marks.ts';
-import { worldAfter } from '../../../src/ui/views/stage/gestures/join-side.ts';
 import { narrateEvents } from '../../support/narrated.ts';
 import { finish, printReport, reportOn } from '../../support/reported.ts';
 

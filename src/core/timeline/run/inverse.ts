@@ -2,7 +2,7 @@ import { assertUnreachable, type NodeId } from '../../raft/types.ts';
 import { regionOf } from '../regions/regions.ts';
 import type { Action, DirectedLink, LinkQuality, Timing } from './action.ts';
 import { linksAmong, linksBetween, linksOfKeys, replacedBy, sameQuality, sideOf } from './links.ts';
-import { changeWorld, isSameData, noDelay, settingsOfLink, type World } from './world.ts';
+import { changeWorld, isSameData, noDelay, settingsOfLink, type World, worldAfter } from './world.ts';
 
 /**
  * The actions that undo an action on `world`, in order. Empty if nothing changed or the action has no inverse, such as a restart
@@ -102,7 +102,7 @@ export function extendInverses(
   return inverses.map((inverse) => {
     if (apart.length === 0) return inverse;
     // Only its end counts, because an inverse can heal a link before it cuts another.
-    undone = inverse.reduce((before, action) => changeWorld(before, action, atUs), undone);
+    undone = worldAfter(undone, inverse, atUs);
     const joined = apart.filter((id) => sideOf(undone, id).some((other) => !cutFrom.includes(other)));
     apart = apart.filter((id) => !joined.includes(id));
     const heal = inverse.find((action) => action.type === 'heal');
@@ -160,7 +160,7 @@ function restoreLinks(before: World, after: World, atUs: number): readonly Actio
   if (cut.length > 0) recut.push({ type: 'heal', links: cut });
   if (healed.length > 0) recut.push({ type: 'cut', links: healed });
   // A heal also ends flapping and clogs.
-  const now = recut.reduce((world, action) => changeWorld(world, action, atUs), after);
+  const now = worldAfter(after, recut, atUs);
   return [...recut, ...restoreFlaps(before, now), ...restoreClogs(before, now, atUs)];
 }
 

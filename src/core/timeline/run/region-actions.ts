@@ -1,7 +1,7 @@
 import type { NodeId } from '../../raft/types.ts';
 import type { Action, DirectedLink } from './action.ts';
 import { CLIENTS, linkKey, linksAmong } from './links.ts';
-import { changeWorld, type World } from './world.ts';
+import { type World, worldAfter } from './world.ts';
 import { nodesIn, regionOf } from '../regions/regions.ts';
 
 /** Stops the nodes of the region. Its clients go on. */
@@ -31,7 +31,7 @@ export function reconnectRegion(world: World, region: string): Action {
 /** The cuts that keep regions cut off after these actions have started new nodes. */
 export function planCutsOfNewNodes(world: World, starts: readonly Action[]): readonly Action[] {
   if (starts.length === 0) return [];
-  const grown = starts.reduce((before, start) => changeWorld(before, start, 0), world);
+  const grown = worldAfter(world, starts);
   const planned = new Set(world.cuts);
   return listCutOffRegions(world).flatMap((region): Action[] => {
     const links = linksAcross(grown, region).filter(({ from, to }) => !planned.has(linkKey(from, to)));

@@ -329,6 +329,11 @@ export function changeWorld(world: World, action: Action, atUs: number): World {
   }
 }
 
+/** The world after several actions at one moment. */
+export function worldAfter(world: World, actions: readonly Action[], atUs = 0): World {
+  return actions.reduce((before, action) => changeWorld(before, action, atUs), world);
+}
+
 function withSplit(world: World, groups: readonly (readonly NodeId[])[]): World {
   const together = groupsWithRest(world, groups);
   const across = linksAmong(world.nodes).filter(

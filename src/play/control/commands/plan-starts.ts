@@ -4,7 +4,7 @@ import type { NodeId } from '../../../core/raft/types.ts';
 import type { Action } from '../../../core/timeline/run/action.ts';
 import { sideOf, sidesOf } from '../../../core/timeline/run/links.ts';
 import { listCutOffRegions, planCutsOfNewNodes } from '../../../core/timeline/run/region-actions.ts';
-import { changeWorld, type World } from '../../../core/timeline/run/world.ts';
+import { changeWorld, type World, worldAfter } from '../../../core/timeline/run/world.ts';
 import { addedBy } from '../../../core/timeline/view/membership.ts';
 
 /** The wishes for new nodes that a button or a script can have, and that a line cannot say. */
@@ -31,7 +31,7 @@ export function planStarts(
 
 /** A sentence about the new nodes that join sides of a partition. Undefined if these actions start none. */
 export function describeJoinedSides(world: World, actions: readonly Action[]): string | undefined {
-  const after = actions.reduce((before, action) => changeWorld(before, action, 0), world);
+  const after = worldAfter(world, actions);
   const countSides = (node: NodeId): number =>
     sidesOf(world).filter((side) => side.some((id) => sideOf(after, node).includes(id))).length;
   const joining = after.nodes.filter((node) => !world.nodes.includes(node) && countSides(node) > 1);

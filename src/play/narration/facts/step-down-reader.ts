@@ -69,7 +69,7 @@ export class StepDownReader {
   ): StepDownCause {
     const winner = view.leaderChanges.find((change) => change.term === term);
     const sender = view.nodes[from];
-    if (winner !== undefined && !backsRival(sender, winner.leader, term)) {
+    if (winner !== undefined && !hasVotedForLoser(sender, winner.leader, term)) {
       return { type: 'new-leader', by: winner.leader, term };
     }
     const returns = this.#returns.filter(({ leaderTerm }) => leaderTerm === leader.term);
@@ -105,6 +105,6 @@ export class StepDownReader {
 }
 
 /** Returns true if a node has voted for another candidate of that term, and knows no leader. Both sides of a partition can begin the same term. */
-function backsRival(node: NodeView | undefined, winner: NodeId, term: number): boolean {
+function hasVotedForLoser(node: NodeView | undefined, winner: NodeId, term: number): boolean {
   return node?.term === term && (node.votedFor ?? winner) !== winner && node.leader === undefined;
 }

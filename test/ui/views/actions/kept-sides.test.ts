@@ -3,11 +3,11 @@ import { assert, expect, it } from 'vitest';
 import type { Action } from '../../../../src/core/timeline/run/action.ts';
 import { isAlone, sideOf, sidesOf } from '../../../../src/core/timeline/run/links.ts';
 import { defaultRunConfig } from '../../../../src/core/timeline/run/run.ts';
-import { nextNode, nodeIds, type World } from '../../../../src/core/timeline/run/world.ts';
+import { nextNode, nodeIds, type World, worldAfter } from '../../../../src/core/timeline/run/world.ts';
 import { initialView } from '../../../../src/core/timeline/view/fold.ts';
 import { planStarts } from '../../../../src/play/control/commands/plan-starts.ts';
 import { itemOfKey } from '../../../../src/ui/views/actions/action-list.ts';
-import { joinSide, worldAfter } from '../../../../src/ui/views/stage/gestures/join-side.ts';
+import { joinSide } from '../../../../src/ui/views/stage/gestures/join-side.ts';
 import { seedOr } from '../../../support/scale.ts';
 
 const nodes = nodeIds(7);

@@ -1,9 +1,8 @@
 import type { NodeId } from '../../../../core/raft/types.ts';
 import { sidesOf } from '../../../../core/timeline/run/links.ts';
-import type { World } from '../../../../core/timeline/run/world.ts';
+import { type World, worldAfter } from '../../../../core/timeline/run/world.ts';
 import { keepOrder, orderSides, type Sides } from '../../side-order.ts';
 import { distance, type Point, type StageLayout } from '../geometry.ts';
-import { worldAfter } from './join-side.ts';
 import type { Change } from './plan-drag.ts';
 
 /** Returns the sides after a change on the ring, from left to right as the hand has left them. */

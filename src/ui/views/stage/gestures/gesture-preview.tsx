@@ -2,7 +2,7 @@ import { Scissors } from 'lucide-react';
 import { listed } from '../../../../core/base/text.ts';
 import type { NodeId } from '../../../../core/raft/types.ts';
 import { linkKey, sidesOf } from '../../../../core/timeline/run/links.ts';
-import type { World } from '../../../../core/timeline/run/world.ts';
+import { type World, worldAfter } from '../../../../core/timeline/run/world.ts';
 import { presentConfiguration } from '../../../../core/timeline/view/membership.ts';
 import { tally } from '../../../../core/timeline/view/quorum.ts';
 import type { View } from '../../../../core/timeline/view/view.ts';
@@ -20,7 +20,6 @@ import {
 import { titleBox } from '../layout.ts';
 import { NodeMark } from '../node-mark.tsx';
 import { measureWidth } from '../../../widgets/text-width.ts';
-import { worldAfter } from './join-side.ts';
 import { LABEL_HEIGHT, placeLabel } from './label-place.ts';
 import type { Change, Plan } from './plan-drag.ts';
 import type { Carry, Stroke } from './read-pointer.ts';

@@ -1,7 +1,7 @@
 import type { NodeId } from '../../../../core/raft/types.ts';
 import type { Action } from '../../../../core/timeline/run/action.ts';
 import { linksBetween, sidesOf } from '../../../../core/timeline/run/links.ts';
-import { changeWorld, type World } from '../../../../core/timeline/run/world.ts';
+import { changeWorld, type World, worldAfter } from '../../../../core/timeline/run/world.ts';
 import { orderSides } from '../../side-order.ts';
 
 /**
@@ -26,8 +26,4 @@ export function joinSide(world: World, node: NodeId, others: readonly NodeId[]):
   const split: Action = { type: 'split', groups: orderSides(world.nodes, groups) };
   const [exact, simple] = [worldAfter(world, [heal, cut]).cuts, worldAfter(world, [split]).cuts];
   return exact.size === simple.size && [...exact].every((key) => simple.has(key)) ? [split] : [heal, cut];
-}
-
-export function worldAfter(world: World, actions: readonly Action[]): World {
-  return actions.reduce((before, action) => changeWorld(before, action, 0), world);
 }
