@@ -27,8 +27,8 @@ function nodesWith(selector: string): Promise<readonly (string | null)[]> {
 // test/transcripts/drawn-members.system.test.tsx has the other marks of members.
 test('a chip names its change, and a click on a node shows both sets of its joint configuration, also to a screen reader', async () => {
   await play(`${START}; remove 3`);
-  await page.locator('.waiting-layer').getByRole('button', { name: 'Deliver n1 to n2: remove n3' }).waitFor();
-  expect(await page.locator('.waiting-layer .chip-mark').last().textContent()).toContain('remove n3');
+  const chip = page.locator('.waiting-layer').getByRole('button', { name: 'Deliver n1 to n2: remove n3' });
+  expect(await chip.locator('..').locator('.chip-mark').textContent()).toContain('remove n3');
 
   await play(`${START}; add 4 learner; deliver all; members 1 2 4 joint`);
   await expect.poll(() => nodesWith('.joint-half'), { timeout: 20_000 }).toEqual(['n1']);
