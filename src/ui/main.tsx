@@ -107,8 +107,8 @@ function start(control: ClusterControl, options: StartOptions = {}): WiredPlaygr
   // A challenge stores itself again when the page closes.
   remember('challenge', '', 'sessionStorage');
   addEventListener('pagehide', () => {
-    const { clock, missingRun } = playground.store.getState();
-    if (missingRun !== undefined || !hasRun(clock)) return;
+    const clock = playground.readNextClock();
+    if (playground.store.getState().missingRun !== undefined || !hasRun(clock)) return;
     storeSpeed(clock);
     // The clock of a cluster that still starts does not show what the person chose.
     if (clock.busy === undefined) remember('playing', String(clock.playing), 'sessionStorage');

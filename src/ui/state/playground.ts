@@ -48,6 +48,8 @@ export interface WiredPlayground extends PlaygroundContextValue {
   readonly panelStore: PlaygroundStore;
   /** Does the work that finds the first run to show. The run counts as missing until the work ends. Rejects as the work does. */
   readonly awaitRun: (work: () => Promise<void>) => Promise<void>;
+  /** The clock that the next frame will show, for a page that closes before that frame. */
+  readonly readNextClock: () => ClockStatus;
   dispose(): void;
 }
 
@@ -140,6 +142,7 @@ export function wirePlayground(
     store,
     panelStore: panels.panelStore,
     awaitRun: updates.awaitRun,
+    readNextClock: updates.readNextClock,
     actions,
     scheduler,
     onShow,
@@ -201,6 +204,8 @@ function collectUpdates(store: PlaygroundStore, queue: InputQueue, board: Notice
   };
   return {
     publishNow,
+    // A run that is rebuilt out of sight has a clock that the person did not choose.
+    readNextClock: (): ClockStatus => (queue.isHeld ? undefined : next?.clock) ?? store.getState().clock,
     /** It does not hold the queue, because the work may itself wait there. */
     awaitRun: async (work: () => Promise<void>): Promise<void> => {
       isAwaitingRun = true;

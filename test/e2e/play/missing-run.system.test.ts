@@ -95,8 +95,6 @@ describe('A page whose run is not there yet', () => {
   it('keeps the chosen speed if it is reloaded again', async () => {
     const page = await openWithRun();
     await page.evaluate(() => whitewater.speed(3));
-    // The page stores the speed that it has drawn.
-    await page.evaluate(() => new Promise((resolve) => void requestAnimationFrame(resolve)));
     const restore = await holdScript(page, 'restore');
     await page.reload();
     await restore.requested;

@@ -36,6 +36,20 @@ describe('The playground', () => {
     expect(revision).toBeGreaterThan(0);
   });
 
+  it('knows the clock before the frame that shows it, unless a run is rebuilt out of sight', async () => {
+    const { control, store, actions, frame, readNextClock } = open();
+    await control.speed(2);
+    frame();
+    await control.speed(3);
+    expect([store.getState().clock.speed, readNextClock().speed]).toEqual([2, 3]);
+    frame();
+    await actions.outOfSight(async () => {
+      await control.speed(4);
+      expect(readNextClock().speed).toBe(3);
+    });
+    expect(readNextClock().speed).toBe(4);
+  });
+
   it('does not change without an update', async () => {
     const { control, frame, changes } = open();
     await control.advanceTo(100);
