@@ -111,12 +111,12 @@ function chooseSteps({ guide, setting, disks }: Situation, diagnosed: Diagnosed)
   // The logs alone would advise to start these peers.
   const isOutdated =
     trouble?.wayOut === 'lostPeer' && trouble.witnesses?.every((peer) => isAmong(peer, unfit)) === true;
-  // The repair of a disk would remove a peer, which does nothing about that cause. `addDisks` tells of damage instead.
-  const isOfLimit = trouble?.id === outOfFiles.id;
+  // The repair of a disk would remove a peer, which frees no file descriptor. `addDisks` tells of the damage instead.
+  const isOutOfFiles = trouble?.id === outOfFiles.id;
   return [
     look(say`Do not start ${labelsOf(unfit)} with the current data files. The comparison of the disks says why.`),
     ...(isOutdated ? [] : own),
-    ...(guide.damagedData === undefined || isOfLimit || own.some(({ risk }) => risk === 'destroys')
+    ...(guide.damagedData === undefined || isOutOfFiles || own.some(({ risk }) => risk === 'destroys')
       ? waysOut
       : resolve(guide.damagedData)),
   ];
