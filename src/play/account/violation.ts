@@ -1,5 +1,5 @@
 import type { NodeId } from '../../core/raft/types.ts';
-import { sidesOf } from '../../core/timeline/run/links.ts';
+import { sideOf } from '../../core/timeline/run/links.ts';
 import type { ViolationMark } from '../../core/timeline/view/outline.ts';
 import { nodesOf } from '../../core/timeline/view/selectors.ts';
 import { type NodeView, termAt, type View } from '../../core/timeline/view/view.ts';
@@ -57,7 +57,7 @@ function findTwoCommits(view: View): Damage | undefined {
     let index = other.commitIndex;
     if (!differAt(furthest, other, index)) continue;
     while (differAt(furthest, other, index - 1)) index -= 1;
-    const areApart = !sidesOf(view.world).some((side) => side.includes(furthest.id) && side.includes(other.id));
+    const areApart = !sideOf(view.world, furthest.id).includes(other.id);
     const isFirst = view.world.nodes.indexOf(furthest.id) < view.world.nodes.indexOf(other.id);
     return { type: 'two-commits', index, nodes: isFirst ? [furthest.id, other.id] : [other.id, furthest.id], areApart };
   }

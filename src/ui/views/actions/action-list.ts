@@ -118,7 +118,7 @@ function chooseSide(view: View, node: NodeId): readonly NodeId[] {
 
 function linkSubmenu(view: View, node: NodeId): ActionSubmenu {
   const items = othersOf(view, node).map((other) => {
-    const links = bothWays(node, other);
+    const links = linksBetween(node, [other]);
     const isCut = links.every(({ from, to }) => view.world.cuts.has(linkKey(from, to)));
     return isCut
       ? actionItem(view, `Heal the link to ${other}`, { type: 'heal', links })
@@ -131,16 +131,8 @@ function othersOf(view: View, node: NodeId): readonly NodeId[] {
   return view.world.nodes.filter((other) => other !== node);
 }
 
-function bothWays(one: NodeId, other: NodeId): readonly [DirectedLink, DirectedLink] {
-  return [
-    { from: one, to: other },
-    { from: other, to: one },
-  ];
-}
-
 export function linkActions(view: View, { from, to }: DirectedLink): ActionGroups {
-  const both = bothWays(from, to);
-  const [there, back] = both;
+  const both = linksBetween(from, [to]);
   const one = (label: string, action: Action): ActionItem => actionItem(view, label, action);
   const isCut = (link: DirectedLink): boolean => view.world.cuts.has(linkKey(link.from, link.to));
   const toggle = (name: string, links: readonly DirectedLink[]): ActionItem =>
@@ -148,7 +140,7 @@ export function linkActions(view: View, { from, to }: DirectedLink): ActionGroup
   const { latency } = view.world.network;
   const latencies = [1, 100, 400].map((meanMs) => ({ meanMs, spreadMs: Math.floor(meanMs / 4) }));
   return [
-    [toggle('both ways', both), toggle(`${from} → ${to}`, [there]), toggle(`${to} → ${from}`, [back])],
+    [toggle('both ways', both), ...both.map((link) => toggle(`${link.from} → ${link.to}`, [link]))],
     [
       qualitySubmenu(view, view.world.regions === undefined ? 'Latency' : 'Added latency', both, [
         [`Normal (${shownDelay(latency)})`, { latency }],

@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../../core/raft/types.ts';
 import type { Action } from '../../../../core/timeline/run/action.ts';
-import { sidesOf } from '../../../../core/timeline/run/links.ts';
+import { sideOf } from '../../../../core/timeline/run/links.ts';
 import type { World } from '../../../../core/timeline/run/world.ts';
 import { cutOff } from '../cut-off.ts';
 import { distance, distanceToBox, distanceToSegment, type Island, type Point, type StageLayout } from '../geometry.ts';
@@ -70,7 +70,7 @@ function listSmallerSide(points: readonly Point[], layout: StageLayout): readonl
 
 function planCarry(carry: Carry, layout: StageLayout, world: World): Plan {
   const { actor: node, at } = carry;
-  const isAlone = sidesOf(world).some((side) => side.length === 1 && side[0] === node);
+  const isAlone = sideOf(world, node).length === 1;
   const isSplit = layout.islands.length > 0;
   const stays = nothing(
     isAlone
