@@ -189,6 +189,49 @@ describe.each([
     await page.keyboard.press('Escape');
   });
 
+  /** On a busy page, an input can come before any other task that follows the drawing. */
+  const sendWithPreview = (input: 'pointerup' | 'Escape') =>
+    page.evaluate((name) => {
+      let move: PointerEvent;
+      addEventListener('pointermove', (event) => (move = event), { capture: true, once: true });
+      new MutationObserver((_, observer) => {
+        if (document.querySelector('.gesture-label') === null) return;
+        observer.disconnect();
+        const key = new KeyboardEvent('keydown', { key: name, bubbles: true });
+        document.querySelector('.stage')?.dispatchEvent(name === 'Escape' ? key : new PointerEvent(name, move));
+        document.body.dataset['sent'] = name;
+      }).observe(document.body, { subtree: true, childList: true });
+    }, input);
+
+  it.runIf(!hasTouch)('a release acts as soon as its preview is drawn', async () => {
+    await startOver(page, 5);
+    await trace(hand, [await findCenter(page, 'n2'), await findCenter(page, 'n4')]);
+    await page.locator('.carried-node').waitFor();
+    await settle(page);
+    await sendWithPreview('pointerup');
+    await hand.move(await findFreeSpot());
+    await page.locator('body[data-sent=pointerup]').waitFor();
+    await hand.up();
+    await expect.poll(() => listCuts(page)).toHaveLength(8);
+  });
+
+  it.runIf(hasTouch)('Escape cancels as soon as the preview is drawn, and keeps the tool', async () => {
+    await startOver(page, 5);
+    await page.getByRole('button', { name: 'Partition', exact: true }).click();
+    await page.locator('.stage[data-cutting]').waitFor();
+    await settle(page);
+    await sendWithPreview('Escape');
+    await trace(hand, [await findCenter(page, 'n2'), await findFreeSpot()]);
+    await page.locator('body[data-sent=Escape]').waitFor();
+    await settle(page);
+    const previews = await page.locator('.gesture-label').count();
+    await hand.up();
+    await settle(page);
+    expect({ previews, cuts: await listCuts(page) }).toEqual({ previews: 0, cuts: [] });
+    expect(await page.locator('.stage[data-cutting]').count()).toBe(1);
+    await page.keyboard.press('Escape');
+  });
+
   const listSides = async (): Promise<readonly string[]> => {
     const islands = await page
       .locator('.stage .island > rect')

@@ -6,6 +6,7 @@ import {
   type TouchEvent,
   useEffect,
   useEffectEvent,
+  useLayoutEffect,
   useRef,
   useState,
 } from 'react';
@@ -209,7 +210,8 @@ export function useStagePointer({
 /** Escape ends a drag, and nothing else with it. */
 function useEscape(isDragging: boolean, onEscape: () => void): void {
   const escape = useEffectEvent(onEscape);
-  useEffect(() => {
+  // A passive effect can run after a key that was pressed when the drag was drawn already.
+  useLayoutEffect(() => {
     if (!isDragging) return undefined;
     const listen = (event: KeyboardEvent): void => {
       if (event.key !== 'Escape') return;

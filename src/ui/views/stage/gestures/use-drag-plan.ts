@@ -1,4 +1,4 @@
-import { useEffect, useRef } from 'react';
+import { useLayoutEffect, useRef } from 'react';
 import type { ClockStatus } from '../../../../play/control/clock-status.ts';
 import { ClusterError } from '../../../../play/control/cluster-error.ts';
 import type { World } from '../../../../core/timeline/run/world.ts';
@@ -24,7 +24,8 @@ export function useDragPlan(drag: Drag | undefined, layout: StageLayout, onArran
   const world = usePlayground(({ view }) => (drag === undefined ? undefined : view.world));
   const plan = drag && world && planWithin(store.getState().clock, drag, layout, world);
   const shown = useRef<Plan>(undefined);
-  useEffect(() => {
+  // A passive effect can run after the release, which would then be refused although its preview is on the screen.
+  useLayoutEffect(() => {
     shown.current = plan;
   });
   const release = (ended: Drag): void => {
