@@ -87,12 +87,14 @@ describe.each([
     hand = hasTouch ? await fingerOf(page) : mouseOf(page);
   });
 
+  async function choosePartition(): Promise<void> {
+    await page.getByRole('button', { name: 'Partition', exact: true }).click();
+    await page.locator('.stage[data-cutting]').waitFor();
+    await settle(page);
+  }
+
   async function draw(path: readonly Point[], label: string | RegExp): Promise<void> {
-    if (hasTouch) {
-      await page.getByRole('button', { name: 'Partition', exact: true }).click();
-      await page.locator('.stage[data-cutting]').waitFor();
-      await settle(page);
-    }
+    if (hasTouch) await choosePartition();
     await trace(hand, path);
     await page.locator('.gesture-label', { hasText: label }).first().waitFor();
   }
@@ -203,8 +205,9 @@ describe.each([
       }).observe(document.body, { subtree: true, childList: true });
     }, input);
 
-  it.runIf(!hasTouch)('a release acts as soon as its preview is drawn', async () => {
+  it('a release acts as soon as its preview is drawn', async () => {
     await startOver(page, 5);
+    if (hasTouch) await choosePartition();
     await trace(hand, [await findCenter(page, 'n2'), await findCenter(page, 'n4')]);
     await page.locator('.carried-node').waitFor();
     await settle(page);
@@ -215,11 +218,9 @@ describe.each([
     await expect.poll(() => listCuts(page)).toHaveLength(8);
   });
 
-  it.runIf(hasTouch)('Escape cancels as soon as the preview is drawn, and keeps the tool', async () => {
+  it('Escape cancels as soon as the preview is drawn, and keeps the tool', async () => {
     await startOver(page, 5);
-    await page.getByRole('button', { name: 'Partition', exact: true }).click();
-    await page.locator('.stage[data-cutting]').waitFor();
-    await settle(page);
+    await choosePartition();
     await sendWithPreview('Escape');
     await trace(hand, [await findCenter(page, 'n2'), await findFreeSpot()]);
     await page.locator('body[data-sent=Escape]').waitFor();
