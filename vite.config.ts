@@ -11,6 +11,7 @@ import { exitOnPathObstacle } from './scripts/build/obstacles.mjs';
 import { manualPages } from './scripts/manual/plugin.ts';
 import { partsLists } from './scripts/build/parts-lists.ts';
 import { styleSheets } from './scripts/build/style-sheets.ts';
+import { workerEntryCheck } from './scripts/build/worker-entry-check.ts';
 
 /**
  * The resources that the built page may load: its own files, and the sockets and addresses of clusters elsewhere,
@@ -230,8 +231,9 @@ export default defineConfig({
   },
   worker: {
     format: 'es',
-    plugins: () => [keepByteOrderMarks(), workerModuleList()],
-    rolldownOptions: { output: { charset: 'ascii' } },
+    plugins: () => [keepByteOrderMarks(), workerModuleList(), workerEntryCheck()],
+    // Each worker is one file, because a second one would import the shared modules from the entry.
+    rolldownOptions: { output: { charset: 'ascii', codeSplitting: false } },
   },
   build: {
     target: buildTarget,

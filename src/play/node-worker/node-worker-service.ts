@@ -8,7 +8,7 @@ import {
   type StorageWrite,
 } from '../../core/driver/ports.ts';
 import type { NodeId } from '../../core/raft/types.ts';
-import type { Simulator } from '../../core/sim/simulator.ts';
+import { Simulator } from '../../core/sim/simulator.ts';
 import type { MemoryDisk } from '../../core/storage/memory-storage.ts';
 import type { DiskDamage } from '../../core/timeline/run/action.ts';
 import type { TimelineEvent } from '../../core/timeline/events/event.ts';
@@ -132,7 +132,6 @@ export class NodeWorkerService implements NodeWorkerControl {
   }
 
   async startSimulation(options: SimulationOptions): Promise<void> {
-    const { Simulator } = await import('../../core/sim/simulator.ts');
     // The node that continues here needs the numbers of its turns, and the causes of what waits for its disk.
     this.#simulator = new Simulator({ ...options, recordsTurns: true });
   }
