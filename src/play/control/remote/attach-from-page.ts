@@ -2,6 +2,7 @@ import type { AttachedCluster } from '../cluster-switcher.ts';
 import { ClusterError } from '../cluster-error.ts';
 import { pageFrames } from '../run/clock.ts';
 import { attachAddress, createNonce } from '../../../adapter/protocol/attach-protocol.ts';
+import { openNodeSocket } from '../../member-worker/node-socket.ts';
 import { HostedLink } from './hosted-link.ts';
 import { browserSeats, findHostedAccess } from './hosted-page.ts';
 import { probeParent } from './probe-parent.ts';
@@ -18,14 +19,13 @@ export async function attachFromPage(text: string, token?: string): Promise<Atta
   if ('error' in parsed) throw new ClusterError(parsed.error);
   const { address } = parsed;
   const access = isHostedPage() && address === servedAddress() ? await findHostedAccess() : undefined;
-  const openSocket = (url: string): WebSocket => new WebSocket(url);
   const knownToken = access?.secret ?? token ?? parsed.token ?? readPageToken(address);
   const cluster = await RemoteCluster.attach({
     address,
     token: knownToken,
     frames: pageFrames,
-    openSocket,
-    link: access && (await HostedLink.connect(access, openSocket, probeParent)),
+    openSocket: openNodeSocket,
+    link: access && (await HostedLink.connect(access, (url) => new WebSocket(url), probeParent)),
     seats: browserSeats,
     nowUs: () => Math.floor((performance.timeOrigin + performance.now()) * 1_000),
     members: browserMembers,

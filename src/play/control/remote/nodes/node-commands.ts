@@ -39,10 +39,12 @@ export class NodeCommands {
     });
   }
 
-  /** Waits until each node is connected or down, for at most {@link CONNECT_TIMEOUT_MS}. */
-  async waitForConnections(nodes: readonly NodeId[] = this.#known.world?.nodes ?? []): Promise<void> {
+  /** Waits until each node is connected or down, for at most {@link CONNECT_TIMEOUT_MS}. By default for all that are not paused. */
+  async waitForConnections(named?: readonly NodeId[]): Promise<void> {
+    const nodes = named ?? this.#known.world?.nodes ?? [];
     const isConnecting = (id: NodeId): boolean => {
       const { status = 'down', isUnreachable = false } = this.#known.world?.machines[id] ?? {};
+      if (status === 'paused' && named === undefined) return false;
       return (
         !this.#connections.isConnected(id) &&
         this.#connections.has(id) &&
