@@ -1,6 +1,6 @@
 import { StorageError } from '../driver/ports.ts';
 import type { NodeId } from '../raft/types.ts';
-import { fullMessage } from '../driver/simulated/disk-faults.ts';
+import { fullBrowserMessage, fullMessage } from '../driver/simulated/disk-faults.ts';
 
 /** The operation that failed. */
 export type DiskTask = 'open' | 'read' | 'write' | 'close' | 'delete';
@@ -8,7 +8,8 @@ export type DiskTask = 'open' | 'read' | 'write' | 'close' | 'delete';
 /** The causes of an error that are examined. */
 const MAX_CAUSES = 16;
 
-const FULL = new Set(['QuotaExceededError', 'ENOSPC', 'EDQUOT']);
+const OVER_QUOTA = new Set(['QuotaExceededError']);
+const FULL = new Set(['ENOSPC', 'EDQUOT']);
 const BLOCKED = new Set(['LEVEL_LOCKED', 'SecurityError', 'NotAllowedError', 'EACCES', 'EPERM', 'EROFS']);
 const CORRUPT = new Set(['LEVEL_CORRUPTION', 'NotReadableError', 'DataError']);
 const CLOSED = new Set(['InvalidStateError']);
@@ -29,6 +30,7 @@ export function toStorageError(node: NodeId, task: DiskTask, error: unknown): St
   const has = (names: ReadonlySet<string>): boolean =>
     causes.some(({ name, code }) => names.has(name) || names.has(code));
   const options = { cause: error };
+  if (has(OVER_QUOTA)) return new StorageError('full', fullBrowserMessage(node), options);
   if (has(FULL) || messages.some((text) => FULL_WORDS.test(text))) {
     return new StorageError('full', fullMessage(node), options);
   }

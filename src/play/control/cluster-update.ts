@@ -11,11 +11,14 @@ export interface Preview {
   readonly atUs: number;
 }
 
+/** What had no room for a node's write: its simulated disk, or the browser's own storage. */
+export type FullStorage = 'disk' | 'browser';
+
 /** The subject of a notice, if that is not the whole run. `page` holds for all runs of the page, such as a lack of storage. */
 export type ClusterNoticeCause =
   | { readonly type: 'page' }
   | { readonly type: 'breakpoint'; readonly atUs: number }
-  | { readonly type: 'crash'; readonly node: NodeId; readonly atUs: number; readonly isDiskFull: boolean };
+  | { readonly type: 'crash'; readonly node: NodeId; readonly atUs: number; readonly full: FullStorage | undefined };
 
 export type ClusterUpdate =
   /** New events, in timeline order. They are on the timeline already. */

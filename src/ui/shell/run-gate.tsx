@@ -1,7 +1,10 @@
-import { Activity, type ReactNode, useEffect, useRef } from 'react';
+import { Activity, type ReactNode, useEffect, useRef, useState } from 'react';
+import { reloadWithNewCluster } from '../../play/control/workers/new-cluster-wish.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../state/hooks.ts';
+import { UNNAMED } from '../state/runs/run-titles.ts';
 import type { Playground } from '../state/store.ts';
 import { Button } from '../widgets/button.tsx';
+import { remember } from '../widgets/memory.ts';
 import { Translatable } from '../widgets/translatable.tsx';
 import './run-gate.css';
 
@@ -41,10 +44,14 @@ function useKeptFocus(hasRun: boolean): void {
   }, [hasRun]);
 }
 
+/** After so many seconds without progress, the page offers other ways than to wait for a restore. */
+const STALL_S = 15;
+
 const messages = {
   starting: { title: 'Starting…', text: 'The page looks for a saved cluster.' },
   restoring: { title: 'Restoring…', text: 'The page restores the saved cluster.' },
   opening: { title: 'Opening…', text: 'The page plays the run up to the moment that it will show.' },
+  stalled: { title: 'Not restored yet', text: `The restore has shown no progress for ${STALL_S} seconds.` },
   failed: { title: 'Not restored', text: 'Reload the page to try again.' },
 } as const;
 
@@ -54,10 +61,33 @@ function messageOf({ missingRun, clock }: Playground): (typeof messages)[keyof t
   return clock.missingRun === undefined ? messages.opening : messages.starting;
 }
 
+/** True while a restore has stayed at one step for too long. It goes on meanwhile, because the storage may only be slow. */
+function useIsStalled(): boolean {
+  const step = usePlayground(({ clock }) =>
+    clock.missingRun === 'awaited' ? `${clock.task} ${clock.progress?.share}` : undefined,
+  );
+  const [stalledStep, setStalledStep] = useState<string>();
+  useEffect(() => {
+    if (step === undefined) return undefined;
+    const timer = setTimeout(() => setStalledStep(step), STALL_S * 1_000);
+    return () => {
+      clearTimeout(timer);
+      setStalledStep(undefined);
+    };
+  }, [step]);
+  return step !== undefined && step === stalledStep;
+}
+
 function MissingRunMessage() {
   const store = usePlaygroundStore();
   const actions = useActions();
-  const message = usePlayground(messageOf);
+  const isStalled = useIsStalled();
+  const message = usePlayground((playground) => (isStalled ? messages.stalled : messageOf(playground)));
+  const startAnew = (): void => {
+    // The title was that of the run before.
+    if (store.getState().opened !== undefined) remember('link', UNNAMED, 'sessionStorage');
+    reloadWithNewCluster();
+  };
   const progress = usePlayground(({ clock }) => clock.progress);
   return (
     <div className="missing-run">
@@ -68,8 +98,17 @@ function MissingRunMessage() {
       </div>
       <div className="missing-run-progress">
         {progress !== undefined && <progress aria-label="Progress" value={progress.share} />}
-        {progress?.canStop === true && (
-          <Button onClick={() => actions.attempt(() => store.getState().control.pause())}>Stop</Button>
+        {isStalled ? (
+          <div className="missing-run-offers">
+            <Button look="primary" onClick={() => location.reload()}>
+              Try again
+            </Button>
+            <Button onClick={startAnew}>Start a new cluster</Button>
+          </div>
+        ) : (
+          progress?.canStop === true && (
+            <Button onClick={() => actions.attempt(() => store.getState().control.pause())}>Stop</Button>
+          )
         )}
       </div>
     </div>

@@ -1,7 +1,7 @@
 import { listed } from '../../core/base/text.ts';
 import { ChunkLoadError, loadChunk } from '../../play/control/load-chunk.ts';
 import { ClusterError } from '../../play/control/cluster-error.ts';
-import type { ClusterNoticeCause } from '../../play/control/cluster-update.ts';
+import type { ClusterNoticeCause, FullStorage } from '../../play/control/cluster-update.ts';
 import { isServedPage } from '../../play/control/remote/served-page.ts';
 import { describeLoadFailure } from './load-failure.ts';
 import { errorMessage } from '../../core/base/errors.ts';
@@ -37,11 +37,11 @@ export class NoticeBoard {
     }
     const alike = notices.filter(({ cause }) =>
       given.type === 'crash'
-        ? cause.type === 'crashes' && cause.isDiskFull && given.isDiskFull
+        ? cause.type === 'crashes' && cause.full !== undefined && cause.full === given.full
         : given.type === 'additions' && cause.type === 'additions',
     );
     const cause = given.type === 'crash' ? addCrash(alike.flatMap(crashesOf), given, message) : given;
-    const text = cause.type === 'crashes' ? describeCrashes(cause.crashes) : message;
+    const text = cause.type === 'crashes' ? describeCrashes(cause.crashes, cause.full) : message;
     const others = notices.filter((one) => holdsUnsavedData(one) || (one.message !== text && !alike.includes(one)));
     this.#lastId += 1;
     const all = [...others, { id: this.#lastId, level, message: text, offer, cause }];
@@ -146,7 +146,7 @@ function reviewNotice(notice: Notice, { liveTimeline, clock }: Playground): Noti
       );
       if (crashes.length === cause.crashes.length) return notice;
       if (crashes.length === 0) return undefined;
-      return { ...notice, message: describeCrashes(crashes), cause: { ...cause, crashes } };
+      return { ...notice, message: describeCrashes(crashes, cause.full), cause: { ...cause, crashes } };
     }
     default:
       return notice;
@@ -159,16 +159,19 @@ function crashesOf({ cause }: Notice): readonly Crash[] {
 
 function addCrash(
   earlier: readonly Crash[],
-  { node, atUs, isDiskFull }: Extract<ClusterNoticeCause, { readonly type: 'crash' }>,
+  { node, atUs, full }: Extract<ClusterNoticeCause, { readonly type: 'crash' }>,
   reason: string,
 ): NoticeCause {
   const crashes = [...earlier.filter((crash) => crash.node !== node), { node, atUs, reason }];
-  return { type: 'crashes', crashes, isDiskFull };
+  return { type: 'crashes', crashes, full };
 }
 
-/** Only crashes on full disks are merged, because only their reason is known to be the same. */
-function describeCrashes(crashes: readonly Crash[]): string {
-  if (crashes.length === 1) return crashes[0]?.reason ?? '';
+/** Only crashes on full storage are merged, because only their reason is known to be the same. */
+function describeCrashes(crashes: readonly Crash[], full: FullStorage | undefined): string {
   const nodes = crashes.map(({ node }) => node).sort((one, other) => one.localeCompare(other, 'en', { numeric: true }));
+  if (full === 'browser') {
+    return `${listed(nodes)} stopped, because the browser’s storage was full. Save the run with Share and export, and make room before you revive a node.`;
+  }
+  if (crashes.length === 1) return crashes[0]?.reason ?? '';
   return `${listed(nodes)} stopped, because their disks were full. Make room and start them again.`;
 }

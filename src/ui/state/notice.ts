@@ -1,4 +1,4 @@
-import type { ClusterNoticeCause } from '../../play/control/cluster-update.ts';
+import type { ClusterNoticeCause, FullStorage } from '../../play/control/cluster-update.ts';
 import type { NodeId } from '../../core/raft/types.ts';
 import type { View } from '../../core/timeline/view/view.ts';
 
@@ -25,7 +25,7 @@ export type NoticeCause =
   /** Other work that failed. Ends with the next action, after that many. */
   | { readonly type: 'failure'; readonly actionCount: number }
   /** Nodes that crashed alike. Ends when all of them run again. */
-  | { readonly type: 'crashes'; readonly crashes: readonly Crash[]; readonly isDiskFull: boolean }
+  | { readonly type: 'crashes'; readonly crashes: readonly Crash[]; readonly full: FullStorage | undefined }
   /** Nodes wait to be added. There is one such notice, which the queue ends. */
   | { readonly type: 'additions' };
 

@@ -35,13 +35,13 @@ describe('LevelStorage after a failed write', () => {
     state.failure = new DOMException('Quota exceeded.', 'QuotaExceededError');
     await expect(storage.write(write(2))).rejects.toMatchObject({
       reason: 'full',
-      message: "n3's disk is full: nothing of the last write was kept. Make room and start n3 again.",
+      message: 'n3 could not write, because the browser’s storage was full.',
     });
     const { batches } = state;
     await expect(storage.write(write(2))).rejects.toMatchObject({
       reason: 'failed',
       message: expect.stringMatching(
-        /^n3's disk rejected a write: an earlier write failed: n3's disk is full/,
+        /^n3's disk rejected a write: an earlier write failed: n3 could not write/,
       ) as string,
     });
     expect(state.batches).toBe(batches);

@@ -15,6 +15,7 @@ import {
   getEvents,
   getRun,
   getStatus,
+  openPausedPlayground,
   openPlayground,
   playInWorkers,
   playUntil,
@@ -79,13 +80,13 @@ function waitForKey(page: Page): Promise<unknown> {
 async function countStorageNotices(page: Page): Promise<number> {
   await page.locator('.start-message').waitFor({ state: 'detached' });
   return page
-    .getByText(/blocks storage|does not store|cannot be read|could not open|Cannot read prop/)
+    .getByText(/blocks storage|storage has failed|cannot be read|could not open|Cannot read prop/)
     .filter({ visible: true })
     .count();
 }
 
 describe('Over plain http under a LAN name and a sub-path', () => {
-  it('each node has a worker, a reload restores the cluster, and the page reloads if another tab takes the cluster', async () => {
+  it('each node has a worker, and a reload restores the cluster', async () => {
     const { page, consoleErrors, pageErrors } = await openElected(classroom);
     expect(await page.evaluate(() => isSecureContext)).toBe(false);
     expect(await page.title()).toBe('Whitewater: a live Raft cluster in your browser');
@@ -95,13 +96,6 @@ describe('Over plain http under a LAN name and a sub-path', () => {
     await waitForKey(page);
     expect(await countStorageNotices(page)).toBe(0);
     expect([...consoleErrors, ...pageErrors]).toEqual([]);
-
-    const reloaded = page.waitForEvent('load');
-    await page.evaluate(() => {
-      localStorage.setItem('whitewater/lease/whitewater/slot-1', `another-tab ${Date.now()}`);
-      document.dispatchEvent(new Event('resume'));
-    });
-    await reloaded;
   });
 
   it('a duplicated tab gets a cluster of its own, and a later tab continues that of a closed one', async () => {
@@ -115,13 +109,19 @@ describe('Over plain http under a LAN name and a sub-path', () => {
     });
     await stopClock(duplicate.page);
     expect((await getRun(duplicate.page)).actions).toEqual([]);
-    await page.goto('about:blank');
-    await expect
-      .poll(() => duplicate.page.evaluate(() => localStorage.getItem('whitewater/lease/whitewater/slot-1')))
-      .toBeNull();
+    await page.close();
     const later = await openPlayground({ context, path: classroom });
     await stopClock(later.page);
     await waitForKey(later.page);
+  });
+
+  it('tabs that open at the same moment each get a slot of their own', async () => {
+    const { context } = await openPage({ path: 'about:blank' });
+    const tabs = await Promise.all([1, 2, 3, 4].map(() => openPausedPlayground({ context, path: classroom })));
+    const slots = await Promise.all(
+      tabs.map(({ page }) => page.evaluate(() => sessionStorage.getItem('whitewater/slot'))),
+    );
+    expect(new Set(slots).size).toBe(4);
   });
 
   it('lazy parts, fonts and samples load, and so does the simulator in the workers', async () => {
@@ -148,7 +148,6 @@ describe('With blocked storage', () => {
       'all storage is missing',
       `${['indexedDB', 'localStorage', 'sessionStorage'].map(remove).join('')} delete Navigator.prototype.locks;`,
     ],
-    ['neither locks nor localStorage can keep tabs apart', forbidWebStorage + refuseLocks],
   ])('nodes keep their disks across a kill, and there is one notice, if %s', async (_, initScript) => {
     const { page, consoleErrors, pageErrors } = await openElected('', initScript);
     await page.getByText(UNSAVED).filter({ visible: true }).first().waitFor();
@@ -168,6 +167,7 @@ describe('With blocked storage', () => {
   it.each([
     ['Web Locks', refuseLocks],
     ['localStorage', forbid('localStorage')],
+    ['Web Locks and Web Storage', forbidWebStorage + refuseLocks],
   ])('a reload restores the cluster without a notice if the browser refuses only %s', async (_, initScript) => {
     const { page, pageErrors } = await openElected('', initScript);
     await writeKey(page, 'x', '5');

@@ -33,3 +33,8 @@ export function injectedWriteError(node: NodeId, writes: DiskWrites): StorageErr
 export function fullMessage(node: NodeId): string {
   return `${node}'s disk is full: nothing of the last write was kept. Make room and start ${node} again.`;
 }
+
+/** A run records it as the reason of a crash, and other browsers replay that run. So it gives no advice. */
+export function fullBrowserMessage(node: NodeId): string {
+  return `${node} could not write, because the browser’s storage was full.`;
+}

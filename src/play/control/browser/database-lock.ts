@@ -1,80 +1,97 @@
-/** A page that is closing gets this long to release the lock. */
-const GRACE_MS = 3_000;
-/** A busy browser can take many seconds to open an empty database. */
-const TIMEOUT_MS = 20_000;
+import { promisifyRequest } from 'idb-keyval';
+import { releaseAndReload } from './page-hold.ts';
 
-/** The locks for which an earlier request of this page still waits, because another page has the database open. */
-const blocked = new Set<string>();
-
-interface Opened {
-  readonly database: IDBDatabase;
-  readonly isUpgraded: boolean;
-}
+/** How often a waiting page looks for signs of a holder, in milliseconds. */
+const ASK_EVERY_MS = 1_000;
+/** A request waits for another page if the browser has answered so many later ones, one in each of these intervals. */
+const MAX_OVERTAKES = 3;
 
 /**
- * A lock for pages without Web Locks that ends exactly with its page, also if a phone closes that without notice. Its holder keeps an
- * empty database open, and IndexedDB upgrades a database only when no page has it open. Resolves to the function that releases
- * the lock, to undefined if another page has it, or to `unanswered` if that is unknown. Rejects if the storage fails.
+ * A lock for pages without Web Locks that ends exactly with its page, also if a phone closes that without notice. Resolves to the function
+ * that releases the lock, or to undefined if another page still has it after `waitMs`. Rejects if the storage fails.
+ *
+ * The holder is the page that has created the empty database of that name, and it keeps that database open. To take the lock, a page
+ * deletes the database and opens it. IndexedDB deletes a database only when no page has it open, and tells only one page that it has
+ * created it. So there are never two holders, whatever the timing. A deletion that a page has given up waits harmlessly until the
+ * holder has gone.
  */
-export async function takeDatabaseLock(name: string): Promise<(() => void) | 'unanswered' | undefined> {
-  const current = await open(name, undefined);
-  if (typeof current !== 'object') return current;
-  current.database.close();
-  const next = await open(name, current.database.version + 1);
-  if (typeof next !== 'object') return next;
-  // Of two pages that ask for the same version, only the first upgrades.
-  if (next.isUpgraded) return hold(name, next.database);
-  next.database.close();
+export async function takeDatabaseLock(name: string, waitMs: number): Promise<(() => void) | undefined> {
+  if (!(await isAnswered(indexedDB.deleteDatabase(name), name, waitMs))) return undefined;
+  const opening = indexedDB.open(name);
+  const creation = { hasHappened: false };
+  opening.addEventListener('upgradeneeded', () => (creation.hasHappened = true));
+  if (!(await isAnswered(opening, name, waitMs))) opening.addEventListener('success', () => opening.result.close());
+  else if (creation.hasHappened) return hold(name, opening.result);
+  else opening.result.close();
   return undefined;
 }
 
-/** A blocked request holds up all later ones without any event. So the holder also answers the pages that ask. */
 function hold(name: string, database: IDBDatabase): () => void {
   const channel = new BroadcastChannel(name);
   channel.addEventListener('message', ({ data }) => {
     if (data === 'ask') channel.postMessage('held');
   });
-  return () => {
+  let isReleased = false;
+  let release = (): void => {
     channel.close();
     database.close();
+    indexedDB.deleteDatabase(name);
+  };
+  const takeAgain = async (): Promise<void> => {
+    channel.close();
+    const next = await takeDatabaseLock(name, 0).catch(() => undefined);
+    if (isReleased) next?.();
+    else if (next === undefined) releaseAndReload();
+    else release = next;
+  };
+  // Phones close the databases of tabs in the background.
+  database.addEventListener('close', () => void takeAgain());
+  return () => {
+    if (!isReleased) release();
+    isReleased = true;
   };
 }
 
-/** Resolves to undefined only with proof of another page: a blocked request, an answer of the holder, or a later version. */
-function open(name: string, version: number | undefined): Promise<Opened | 'unanswered' | undefined> {
+/**
+ * Resolves to true when the request succeeds, and to false if it waits for another page after `waitMs`.
+ *
+ * The event `blocked` proves that. But a blocked request holds up all later ones without any event, so the holder also answers the pages
+ * that ask. A frozen holder does neither. Then the sign is that the browser answers later requests, which a slow browser would not do.
+ */
+function isAnswered(request: IDBOpenDBRequest, name: string, waitMs: number): Promise<boolean> {
   return new Promise((resolve, reject) => {
-    const request = indexedDB.open(name, version);
     const channel = new BroadcastChannel(name);
-    let [isUpgraded, isSettled] = [false, false];
-    const stopWaiting = (): void => {
-      isSettled = true;
-      clearInterval(askTimer);
-      clearTimeout(limitTimer);
+    const signs = { isBlocked: false, isDue: waitMs === 0, overtakes: 0, isProbing: false };
+    const end = (settle: () => void): void => {
+      clearInterval(ticker);
       channel.close();
+      settle();
     };
-    const settle = (result: Opened | 'unanswered' | undefined): void => {
-      stopWaiting();
-      resolve(result);
+    const giveUpIfHeld = (): void => {
+      if (signs.isDue && (signs.isBlocked || signs.overtakes >= MAX_OVERTAKES)) end(() => resolve(false));
     };
-    const askTimer = setInterval(() => (blocked.has(name) ? settle(undefined) : channel.postMessage('ask')), GRACE_MS);
-    const limitTimer = setTimeout(() => settle('unanswered'), TIMEOUT_MS);
-    channel.addEventListener('message', ({ data }) => {
-      if (data === 'held') settle(undefined);
-    });
-    request.addEventListener('blocked', () => blocked.add(name));
-    request.addEventListener('upgradeneeded', () => {
-      blocked.delete(name);
-      isUpgraded = true;
-    });
-    request.addEventListener('error', () => {
-      blocked.delete(name);
-      stopWaiting();
-      if (request.error?.name === 'VersionError') resolve(undefined);
-      else reject(request.error ?? new Error(`The database ${name} did not open.`));
-    });
-    request.addEventListener('success', () => {
-      if (isSettled) request.result.close();
-      else settle({ database: request.result, isUpgraded });
-    });
+    const probe = async (): Promise<void> => {
+      signs.isProbing = true;
+      await Promise.allSettled([promisifyRequest(indexedDB.deleteDatabase(`${name}/probe`))]);
+      signs.overtakes += 1;
+      signs.isProbing = false;
+    };
+    let waitedMs = 0;
+    const ticker = setInterval(() => {
+      waitedMs += ASK_EVERY_MS;
+      signs.isDue = waitedMs >= waitMs;
+      if (signs.isDue) channel.postMessage('ask');
+      if (!signs.isProbing) void probe();
+      giveUpIfHeld();
+    }, ASK_EVERY_MS);
+    const noteHolder = (): void => {
+      signs.isBlocked = true;
+      giveUpIfHeld();
+    };
+    channel.addEventListener('message', ({ data }) => data === 'held' && noteHolder());
+    request.addEventListener('blocked', noteHolder);
+    request.addEventListener('success', () => end(() => resolve(true)));
+    request.addEventListener('error', () => end(() => reject(request.error ?? new Error(`${name} did not open.`))));
+    if (signs.isDue) channel.postMessage('ask');
   });
 }

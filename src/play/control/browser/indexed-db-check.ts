@@ -1,3 +1,5 @@
+import { isQuotaError } from './storage-words.ts';
+
 const answers = new WeakMap<IDBFactory, Promise<boolean>>();
 
 /** Resolves to false if the browser blocks IndexedDB, as it does with blocked cookies and in frames of other sites. */
@@ -26,7 +28,8 @@ function tryToOpen(factory: IDBFactory): Promise<boolean> {
     opening.onerror = (event) => {
       // Otherwise Firefox reports the abort as an uncaught error.
       event.preventDefault();
-      resolve(false);
+      // Stored data can still be read, and each write reports the full storage.
+      resolve(isQuotaError(opening.error));
     };
   });
 }

@@ -1,27 +1,53 @@
+import { isError } from '../../../core/base/errors.ts';
+import { loadChunk } from '../load-chunk.ts';
+import { hasReleasedStorage, holdWhileShown } from './page-hold.ts';
+
+type Release = () => void;
+
 /**
- * Takes a lock among the pages of this origin. Resolves to the function that releases it, or to undefined if the lock is not available.
- * Unless released, it is held until the page is closed. Rejects if the browser offers neither Web Locks nor localStorage.
+ * Takes a lock among the pages of this origin. Resolves to the function that releases it, or to undefined if another page still has it
+ * after `waitMs`. Unless released, it is held until the page is closed or left. Rejects if the browser offers neither Web Locks nor
+ * IndexedDB.
  */
-export async function takeLock(
-  name: string,
-  options: LockOptions = { ifAvailable: true },
-): Promise<(() => void) | undefined> {
-  try {
-    return await takeWebLock(name, options);
-  } catch {
+export async function takeLock(name: string, waitMs = 0): Promise<Release | undefined> {
+  if (hasReleasedStorage()) return never();
+  const release = await takeWebLock(name, waitMs).catch(async () => {
     // Pages from other machines without HTTPS have no Web Locks.
-    const { takeLease } = await import('./leases.ts');
-    return options.signal?.aborted === true ? undefined : takeLease(name, options);
-  }
+    const { takeDatabaseLock } = await loadChunk(import('./database-lock.ts'));
+    return takeDatabaseLock(`${name}/lock`, waitMs);
+  });
+  const withdraw = release && holdWhileShown(release);
+  if (hasReleasedStorage()) return never();
+  if (release === undefined) return undefined;
+  return () => {
+    withdraw?.();
+    release();
+  };
 }
 
-function takeWebLock(name: string, options: LockOptions): Promise<(() => void) | undefined> {
-  return new Promise((resolve, reject) => {
-    navigator.locks
-      .request(name, options, (lock) => {
-        if (lock === null) return resolve(undefined);
-        return new Promise<void>((release) => resolve(release));
-      })
-      .catch(reject);
-  });
+/** A page that has been left gets no answer, so that its work goes no further. */
+function never(): Promise<never> {
+  return new Promise(() => undefined);
+}
+
+async function takeWebLock(name: string, waitMs: number): Promise<Release | undefined> {
+  const waiting = new AbortController();
+  const stopWaiting = (): void => waiting.abort();
+  const options = waitMs === 0 ? { ifAvailable: true } : { signal: waiting.signal };
+  const timer = waitMs === Infinity ? undefined : setTimeout(stopWaiting, waitMs);
+  // A frozen page would get the lock, and could not release it.
+  const withdraw = holdWhileShown(stopWaiting);
+  try {
+    return await new Promise((resolve, reject) => {
+      navigator.locks
+        .request(name, options, (lock) => (lock === null ? resolve(undefined) : new Promise<void>(resolve)))
+        .catch(reject);
+    });
+  } catch (error) {
+    if (isError(error) && error.name === 'AbortError') return undefined;
+    throw error;
+  } finally {
+    clearTimeout(timer);
+    withdraw();
+  }
 }

@@ -1,3 +1,5 @@
+import { isOutdatedPage } from './page-hold.ts';
+
 export type WebStorageName = 'localStorage' | 'sessionStorage';
 
 /** The items that the browser has refused to store. A reload forgets them. */
@@ -14,6 +16,7 @@ export function readItem(storage: WebStorageName, key: string): string | undefin
 
 /** Stores an item. If the browser blocks the storage or it is full, the item lasts as long as the page, and this returns false. */
 export function writeItem(storage: WebStorageName, key: string, value: string): boolean {
+  if (isOutdatedPage()) return false;
   try {
     globalThis[storage].setItem(key, value);
     unsaved.delete(`${storage}/${key}`);

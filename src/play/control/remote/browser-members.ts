@@ -1,7 +1,8 @@
 import type { FromMember } from '../../member-worker/member-protocol.ts';
-import { takeDatabaseLock } from '../browser/database-lock.ts';
 import { canUseIndexedDb } from '../browser/indexed-db-check.ts';
 import { takeLock } from '../browser/locks.ts';
+import { holdWorker } from '../browser/page-hold.ts';
+import { describeStorageFailure } from '../browser/storage-words.ts';
 import { readItem, writeItem } from '../browser/web-storage.ts';
 import { ClusterError } from '../cluster-error.ts';
 import { deleteDatabase } from '../workers/node-database.ts';
@@ -31,21 +32,13 @@ export const browserMembers: MemberFactory = {
     await deleteDatabase(databaseName(cluster, node));
   },
 
-  async lock(node, cluster, how) {
-    const database = databaseName(cluster, node);
+  async lock(node, cluster) {
     if (!(await canUseIndexedDb())) throw new ClusterError(NO_STORAGE);
-    // A duplicated tab remembers the same node. The lease of takeLock would outlive a tab that a phone has closed, and delay its return.
-    const release = await (
-      how === undefined || 'locks' in navigator ? takeLock(database) : takeDatabaseLock(`${database}/lock`)
-    ).catch(() => {
-      throw new ClusterError(NO_STORAGE);
+    // A duplicated tab remembers the same node.
+    const release = await takeLock(databaseName(cluster, node)).catch((error: unknown) => {
+      throw new ClusterError(`${node} cannot start. ${describeStorageFailure(error)}`);
     });
     if (release === undefined) throw new NameTakenError(`${node} runs in another tab already.`);
-    if (release === 'unanswered') {
-      throw new ClusterError(
-        `${node} cannot start, because the browser's storage does not answer. Close other tabs of this page, and try again.`,
-      );
-    }
     return release;
   },
 
@@ -61,6 +54,6 @@ export const browserMembers: MemberFactory = {
       const reason = message === '' ? 'its worker could not be loaded from the server of this page.' : message;
       onMessage({ type: 'failed', message: `${node} stopped: ${reason}` });
     });
-    return worker;
+    return holdWorker(worker);
   },
 };

@@ -36,7 +36,7 @@ export interface MemberFactory {
   /** Deletes the database of a node that has stopped. */
   forget(node: NodeId, cluster: string): Promise<void>;
   /** Keeps other tabs from the node's database, until the result is called. Rejects with a ClusterError. */
-  lock(node: NodeId, cluster: string, how?: MemberStart): Promise<() => void>;
+  lock(node: NodeId, cluster: string): Promise<() => void>;
   spawn(node: NodeId, onMessage: (message: FromMember) => void): MemberWorker;
 }
 
@@ -96,7 +96,7 @@ export class TabMember {
   /** `cluster` names the database. Rejects with a ClusterError if the node cannot start. */
   async start(cluster: string, settings: RunSettings, how?: MemberStart): Promise<void> {
     const { node } = this.name;
-    this.#releaseLock = await this.#factory.lock(node, cluster, how);
+    this.#releaseLock = await this.#factory.lock(node, cluster);
     const hasBegun = how?.isReturn ?? this.#factory.remembered(cluster) === node;
     const database = databaseName(cluster, node);
     try {

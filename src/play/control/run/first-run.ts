@@ -20,47 +20,50 @@ export async function openFirstRun(loop: RunLoop, jumps: RunJumps, isUnwanted: (
   const loaded = recording === undefined ? await journal?.load() : undefined;
   if (loaded?.problem !== undefined) loop.notify('problem', loaded.problem);
   const saved = loaded?.saved;
-  const restored = saved && (await restore(loop, saved, isUnwanted));
-  if (saved === undefined || restored === undefined) {
-    if (saved !== undefined && isUnwanted()) {
-      // A reset keeps the seed of the run before it.
-      await loop.session.engine.dispose();
-      loop.show(loop.createParts(saved.run.seed, loop.options.config));
-    }
-    // The first picture does not wait for the workers.
-    loop.endWaitForRun();
-    await loop.saveSession();
-    await loop.session.begin();
-    if (saved === undefined && openedAtMs !== undefined) loop.frames.clock.countFrom(openedAtMs);
-  } else if ('recording' in restored) {
-    await jumps.rebuild(restored, 'restoring');
-    await loop.session.finishMove();
-    loop.deleteDatabases(saved.cluster, nodesOfRun(saved.run));
-    if (restored.remark !== undefined) loop.notify('info', restored.remark);
-  } else await restartNodes(loop, saved, restored);
+  if (saved !== undefined && (await continueSavedRun(loop, jumps, saved, isUnwanted))) return;
+  // The first picture does not wait for the workers.
+  loop.endWaitForRun();
+  await loop.saveSession();
+  await loop.session.begin();
+  if (saved === undefined && openedAtMs !== undefined) loop.frames.clock.countFrom(openedAtMs);
 }
 
-/** Resolves to undefined if the run cannot be restored, or is unwanted. */
-async function restore(
+/** Resolves to false if the run cannot be restored, or is unwanted. The loop then has a new run that has not begun. */
+async function continueSavedRun(
   loop: RunLoop,
+  jumps: RunJumps,
   saved: SavedRun,
   isUnwanted: () => boolean,
-): Promise<RestoredRun | SubstituteRun | undefined> {
-  if (loop.options.restore === undefined) return undefined;
+): Promise<boolean> {
+  const { restore, keepUnrestored, seed, config } = loop.options;
+  if (restore === undefined) return false;
   try {
     loop.setBusy('restoring');
-    return await loop.options.restore(saved, (share) => {
+    const restored = await restore(saved, (share) => {
       if (isUnwanted()) throw new ClusterError('A new cluster was asked for.');
       loop.setBusy('restoring', { share, canStop: false });
     });
+    await ('recording' in restored ? replay(loop, jumps, saved, restored) : restartNodes(loop, saved, restored));
+    return true;
   } catch (error) {
     if (error instanceof ChunkLoadError) throw error;
-    loop.setBusy(undefined);
-    if (!isUnwanted()) {
-      loop.notify('problem', `The saved cluster cannot be restored, so a new one starts: ${errorMessage(error)}`);
-    }
-    return undefined;
+    const isWanted = !isUnwanted();
+    const whereabouts = isWanted ? await keepUnrestored?.(saved) : undefined;
+    await jumps.dispose();
+    // A reset keeps the seed of the run before it.
+    loop.show(loop.createParts(isWanted ? seed : saved.run.seed, config));
+    const why = `The saved cluster cannot be restored, so a new one starts: ${errorMessage(error).replace(/\.?$/, '.')}`;
+    if (isWanted) loop.notify('problem', whereabouts === undefined ? why : `${why} ${whereabouts}`);
+    return false;
   }
+}
+
+/** Plays a run that takes the place of the saved one, on new databases. */
+async function replay(loop: RunLoop, jumps: RunJumps, saved: SavedRun, substitute: SubstituteRun): Promise<void> {
+  await jumps.rebuild(substitute, 'restoring');
+  await loop.session.finishMove();
+  loop.deleteDatabases(saved.cluster, nodesOfRun(saved.run));
+  if (substitute.remark !== undefined) loop.notify('info', substitute.remark);
 }
 
 /** Starts the nodes from the databases of the saved run. */

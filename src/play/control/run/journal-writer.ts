@@ -1,6 +1,6 @@
-import { errorMessage } from '../../../core/base/errors.ts';
 import type { TimelineEvent } from '../../../core/timeline/events/event.ts';
 import { type Run, RUN_VERSION } from '../../../core/timeline/run/run.ts';
+import { describeStorageFailure } from '../browser/storage-words.ts';
 import type { ActionLog } from './action-log.ts';
 import type { Recording, RunJournal, RunMoment, RunStart } from './journal.ts';
 
@@ -32,10 +32,12 @@ interface JournalOptions {
 
 /** How often the clock is saved, in real milliseconds. */
 const SAVE_CLOCK_EVERY_MS = 500;
+/** How often a journal that has failed is written anew, in real milliseconds. */
+const RETRY_EVERY_MS = 3_000;
 
 /**
  * Writes runs into the journal. If the journal fails, the cluster continues but cannot be restored. The person sees one message,
- * and nothing is written until the journal is replaced as a whole.
+ * and nothing is written until the journal is replaced as a whole. That is tried at each new action and while time passes, because the person can make room.
  */
 export class JournalWriter {
   readonly #options: JournalOptions;
@@ -43,6 +45,7 @@ export class JournalWriter {
   /** The cluster whose run the journal holds. Only it may save its clock, because a reload needs the clock of that run. */
   #held: string | undefined;
   #hasFailed = false;
+  #failedMs = 0;
   #clockSavedMs = -Infinity;
 
   constructor(options: JournalOptions, onProblem: (message: string) => void) {
@@ -67,7 +70,8 @@ export class JournalWriter {
     const saveClock = (): void => this.#saveClock(engine.nowUs, cluster);
     return {
       write: async () => {
-        const position = written;
+        const isPersonsAction = written !== actionLog.length && session.replay === undefined;
+        const position = this.#isRetryDue || (this.#hasFailed && isPersonsAction) ? undefined : written;
         if (position === actionLog.length) return;
         written = actionLog.length;
         const actions = actionLog.slice(position ?? 0);
@@ -97,7 +101,7 @@ export class JournalWriter {
     const saveClock = (): void => this.#saveClock(session.engine.nowUs, cluster);
     return {
       write: async () => {
-        if (written !== countActions()) await saveAll();
+        if (written !== countActions() || this.#isRetryDue) await saveAll();
       },
       forgetRecording: saveAll,
       noteShown: (events) => {
@@ -105,6 +109,10 @@ export class JournalWriter {
       },
       saveClock,
     };
+  }
+
+  get #isRetryDue(): boolean {
+    return this.#hasFailed && this.#options.wallMs() >= this.#failedMs + RETRY_EVERY_MS;
   }
 
   get #isClockDue(): boolean {
@@ -135,11 +143,10 @@ export class JournalWriter {
     try {
       if (journal !== undefined) await work(journal);
     } catch (error) {
+      this.#failedMs = this.#options.wallMs();
       if (this.#hasFailed) return;
       this.#hasFailed = true;
-      this.#onProblem(
-        `The browser does not store the run, so a reload will not restore this cluster: ${errorMessage(error)}`,
-      );
+      this.#onProblem(`${describeStorageFailure(error)} A reload can lose this run, so save it with Share and export.`);
     }
   }
 }

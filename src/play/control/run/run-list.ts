@@ -5,9 +5,11 @@ import { checkRun } from '../../../core/timeline/input/run-file.ts';
 import type { Run } from '../../../core/timeline/run/run.ts';
 import { canUseIndexedDb } from '../browser/indexed-db-check.ts';
 import { createRandomId } from '../browser/random-id.ts';
+import { isQuotaError } from '../browser/storage-words.ts';
+import { readRecords, transact } from '../browser/transaction.ts';
 import { ClusterError } from '../cluster-error.ts';
 import { makeNameUnique, MAX_NAME_LENGTH, nameRun } from './run-name.ts';
-import { createStore, del, entries, promisifyRequest } from 'idb-keyval';
+import { createStore, promisifyRequest } from 'idb-keyval';
 import { errorMessage } from '../../../core/base/errors.ts';
 import { startOf } from '../../../core/base/text.ts';
 
@@ -137,8 +139,7 @@ export class RunList {
     try {
       await this.#options.records.update(key, change);
     } catch (error) {
-      const isFull = error instanceof Error && error.name === 'QuotaExceededError';
-      const reason = isFull
+      const reason = isQuotaError(error)
         ? 'its storage is full. Delete saved runs, or save this one as a file'
         : errorMessage(error).replace(/\.$/, '');
       throw new ClusterError(`The browser cannot save the run: ${reason}.`);
@@ -173,14 +174,13 @@ export function openRunList(): RunList {
 function openStoredRecords(): RunRecords {
   const store = createStore('whitewater/runs', 'runs');
   return {
-    entries: () => entries<string, unknown>(store),
+    entries: () => readRecords(store),
     update: (id, change) =>
-      store('readwrite', async (runs) => {
+      transact(store, 'readwrite', async (runs) => {
         const next = change(await promisifyRequest<unknown>(runs.get(id)));
         if (next !== undefined) runs.put(next, id);
-        return promisifyRequest(runs.transaction);
       }),
-    delete: (id) => del(id, store),
+    delete: (id) => transact(store, 'readwrite', (runs) => void runs.delete(id)),
   };
 }
 

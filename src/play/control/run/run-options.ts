@@ -35,6 +35,8 @@ export interface RunOptions {
   readonly waitForPresses?: () => Promise<void>;
   /** Restores a cluster after its page was closed. Left out if the engine stores nothing. */
   readonly restore?: (saved: SavedRun, onProgress: (share: number) => void) => Promise<RestoredRun | SubstituteRun>;
+  /** Keeps a run that cannot be restored, before a new one replaces it in the journal. Resolves to a sentence that says where it is. */
+  readonly keepUnrestored?: (saved: SavedRun) => Promise<string>;
   /** Set if the nodes of the engines run a person's program. */
   readonly program?: ShownProgram;
   readonly journal?: RunJournal;

@@ -1,3 +1,4 @@
+import { fullBrowserMessage } from '../../../core/driver/simulated/disk-faults.ts';
 import type { Action } from '../../../core/timeline/run/action.ts';
 import { type Breakpoint, findBreakpoint } from '../breakpoint.ts';
 import type { TimelineEvent } from '../../../core/timeline/events/event.ts';
@@ -241,7 +242,10 @@ export class RunSession {
       // A node that is started on a damaged disk crashes before it writes.
       const wasRunning = this.timeline.view.world.machines[node]?.status !== 'down';
       const isDiskFull = wasRunning && this.engine.world.machines[node]?.writes === 'full';
-      this.#options.onFailure(reason, { type: 'crash', node, atUs, isDiskFull });
+      // The action of a crash has its reason only as text.
+      const isBrowserFull = reason === fullBrowserMessage(node);
+      const full = isBrowserFull ? 'browser' : isDiskFull ? 'disk' : undefined;
+      this.#options.onFailure(reason, { type: 'crash', node, atUs, full });
     }
     return crashes.map(({ action }) => action.reason);
   }

@@ -1,9 +1,10 @@
-import { createStore, del, entries, promisifyRequest, setMany, type UseStore } from 'idb-keyval';
+import { createStore, promisifyRequest, type UseStore } from 'idb-keyval';
+import { describeStorageFailure } from '../browser/storage-words.ts';
+import { readRecords, transact } from '../browser/transaction.ts';
 import { readItem, writeItem } from '../browser/web-storage.ts';
-import { ChunkLoadError, loadChunk } from '../load-chunk.ts';
+import { loadChunk } from '../load-chunk.ts';
 import type { RecordedAction } from '../run/action-log.ts';
-import { keyOf, RECORDING_KEY, RUN_KEY, type RunJournal, type RunStart, unreadable } from '../run/journal.ts';
-import { errorMessage } from '../../../core/base/errors.ts';
+import { keyOf, RECORDING_KEY, RUN_KEY, type RunJournal, type RunStart } from '../run/journal.ts';
 import { slotsOfPage } from './node-database.ts';
 
 /** The most actions that one write stores before the page can draw again. */
@@ -23,7 +24,7 @@ export function hasOwnCluster(): boolean {
  * so that a page can still store it while it is being closed. No transaction covers both, so the clock names its cluster.
  */
 export class BrowserJournal implements RunJournal {
-  readonly #opened: Promise<UseStore | undefined>;
+  #opened: Promise<UseStore | undefined>;
   #clockKey: string | undefined;
 
   /** Without a slot it stores nothing. */
@@ -38,23 +39,34 @@ export class BrowserJournal implements RunJournal {
   }
 
   async load(): ReturnType<RunJournal['load']> {
+    let records: ReadonlyMap<string, unknown>;
+    const store = await this.#opened;
     try {
-      const store = await this.#opened;
-      const records = new Map(store && (await entries<string, unknown>(store)));
-      if (!records.has(RUN_KEY)) return { saved: undefined, problem: undefined };
-      const { readJournal } = await loadChunk(import('./read-journal.ts'));
-      return readJournal(records, this.#clockKey && readItem('localStorage', this.#clockKey));
+      records = new Map(store && (await readRecords(store)));
     } catch (error) {
-      if (error instanceof ChunkLoadError) throw error;
-      return { saved: undefined, problem: unreadable(errorMessage(error)) };
+      // The next page may be able to read it.
+      this.stop();
+      const problem = `${describeStorageFailure(error)} So this page restores no cluster, and does not store the new one.`;
+      return { saved: undefined, problem };
     }
+    if (!records.has(RUN_KEY)) return { saved: undefined, problem: undefined };
+    const { readJournal } = await loadChunk(import('./read-journal.ts'));
+    return readJournal(records, this.#clockKey && readItem('localStorage', this.#clockKey));
+  }
+
+  /** Leaves the stored run as it is from now on. */
+  stop(): void {
+    this.#opened = Promise.resolve(undefined);
+    this.#clockKey = undefined;
+  }
+
+  async clear(): Promise<void> {
+    await this.#change((records) => void records.clear());
   }
 
   async begin({ cluster, hasNoDatabases, run, recording, actions = [] }: RunStart): Promise<void> {
-    const store = await this.#opened;
-    if (store === undefined) return;
     // In one transaction, so that a page that is closed meanwhile leaves the old run or the new one.
-    await store('readwrite', async (records) => {
+    await this.#change(async (records) => {
       records.clear();
       records.put({ cluster, run: { ...run, actions: [] }, ...(hasNoDatabases && { hasNoDatabases }) }, RUN_KEY);
       for (let first = 0; first < actions.length; first += ACTIONS_PER_WRITE) {
@@ -65,22 +77,25 @@ export class BrowserJournal implements RunJournal {
         if (last !== undefined) await promisifyRequest(last);
       }
       if (recording !== undefined) records.put(recording, RECORDING_KEY);
-      return promisifyRequest(records.transaction);
     });
   }
 
   async write(position: number, actions: readonly RecordedAction[]): Promise<void> {
-    const records = actions.map((action, offset): [string, RecordedAction] => [keyOf(position + offset), action]);
-    const store = await this.#opened;
-    if (store !== undefined) await setMany(records, store);
+    await this.#change((records) => {
+      for (const [offset, action] of actions.entries()) records.put(action, keyOf(position + offset));
+    });
   }
 
   async forgetRecording(): Promise<void> {
-    const store = await this.#opened;
-    if (store !== undefined) await del(RECORDING_KEY, store);
+    await this.#change((records) => void records.delete(RECORDING_KEY));
   }
 
   reached(nowUs: number, cluster: string): void {
     if (this.#clockKey !== undefined) writeItem('localStorage', this.#clockKey, `${nowUs} ${cluster}`);
+  }
+
+  async #change(work: (records: IDBObjectStore) => void | Promise<void>): Promise<void> {
+    const store = await this.#opened;
+    if (store !== undefined) await transact(store, 'readwrite', work);
   }
 }

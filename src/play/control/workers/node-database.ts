@@ -23,10 +23,22 @@ export function lockOfCluster(cluster: string): string {
   return `whitewater/cluster/${cluster}`;
 }
 
+const claims = new Map<string, Promise<(() => void) | undefined>>();
+
 /** Keeps other pages from deleting the databases of that cluster. Call it before the first of them is opened. */
 export function claimCluster(cluster: string): void {
+  if (claims.has(cluster)) return;
   // Without locks no page stores or deletes databases.
-  takeLock(lockOfCluster(cluster), {}).catch(() => undefined);
+  claims.set(
+    cluster,
+    takeLock(lockOfCluster(cluster), Infinity).catch(() => undefined),
+  );
+}
+
+/** Call it when the databases of that cluster are deleted. */
+export function releaseCluster(cluster: string): void {
+  void claims.get(cluster)?.then((release) => release?.());
+  claims.delete(cluster);
 }
 
 /** How long a reloaded page waits until its former self releases the slot, in real milliseconds. */
@@ -52,7 +64,7 @@ export function takeIsBesideOtherTab(): boolean {
 
 /**
  * Takes a slot, which names the journal of this page, so that two tabs never share one. A reloaded tab gets its own
- * slot again, and a new tab gets the first free one. The page keeps its slot until it is closed.
+ * slot again, and a new tab gets the first free one. The page keeps its slot until it is closed or left.
  */
 export async function takeSlot(kind: SlotKind): Promise<string> {
   const finding = taken.get(kind) ?? findSlot(kind);
@@ -65,8 +77,7 @@ export async function takeSlot(kind: SlotKind): Promise<string> {
 async function findSlot(kind: SlotKind): Promise<string> {
   const key = `whitewater/${kind}`;
   const own = readItem('sessionStorage', key);
-  const signal = AbortSignal.timeout(RELEASE_TIMEOUT_MS);
-  if (own !== undefined && (await takeLock(`whitewater/${own}`, { signal })) !== undefined) return own;
+  if (own !== undefined && (await takeLock(`whitewater/${own}`, RELEASE_TIMEOUT_MS)) !== undefined) return own;
   for (let number = 1; number <= MAX_SLOTS; number += 1) {
     const slot = `${kind}-${number}`;
     if ((await takeLock(`whitewater/${slot}`)) === undefined) continue;

@@ -1,9 +1,12 @@
 import { promisifyRequest } from 'idb-keyval';
 import { takeLock } from '../browser/locks.ts';
+import { transact } from '../browser/transaction.ts';
 import { deleteDatabase, lockOfCluster } from './node-database.ts';
 
 /** The database of a node, or its backup. The group is the name of the cluster. */
 const NODE_DATABASE = /^whitewater\/([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})\/n\d+(?:\/copy)?$/;
+/** Without Web Locks, a page that is closed leaves the database of its claim behind. Releasing the lock deletes it. */
+const CLAIM = /^whitewater\/cluster\/(.+)\/lock$/;
 const JOURNAL = /^whitewater\/journal\//;
 
 /**
@@ -16,7 +19,8 @@ export async function deleteOrphans(): Promise<void> {
   // The list comes first: pages claim a cluster before they create its databases, so every listed one in use is
   // claimed.
   const names = (await indexedDB.databases()).flatMap(({ name }) => name ?? []);
-  const clusters = new Map<string, string[]>();
+  const claimed = names.flatMap((name) => CLAIM.exec(name)?.[1] ?? []);
+  const clusters = new Map<string, string[]>(claimed.map((cluster) => [cluster, []]));
   for (const name of names) {
     const cluster = NODE_DATABASE.exec(name)?.[1];
     if (cluster !== undefined) clusters.set(cluster, [...(clusters.get(cluster) ?? []), name]);
@@ -36,7 +40,11 @@ async function clusterOf(journal: string): Promise<string> {
   opening.onupgradeneeded = () => opening.transaction?.abort();
   const database = await promisifyRequest(opening);
   try {
-    const head = await promisifyRequest<unknown>(database.transaction('journal').objectStore('journal').get('run'));
+    const head = await transact(
+      async (mode, work) => work(database.transaction('journal', mode).objectStore('journal')),
+      'readonly',
+      (records) => promisifyRequest<unknown>(records.get('run')),
+    );
     const isNamed = typeof head === 'object' && head !== null && 'cluster' in head && typeof head.cluster === 'string';
     return isNamed ? String(head.cluster) : '';
   } finally {

@@ -1,11 +1,20 @@
+import { errorMessage } from '../../../core/base/errors.ts';
 import { SLOW_STORAGE_MS, type StorageDelay, type StorageIsDelayed } from '../../node-worker/slow-storage.ts';
 import { canUseIndexedDb } from '../browser/indexed-db-check.ts';
+import { describeStorageFailure, isQuotaError } from '../browser/storage-words.ts';
 import { ClusterError } from '../cluster-error.ts';
-import { loadChunk } from '../load-chunk.ts';
+import { ChunkLoadError, loadChunk } from '../load-chunk.ts';
+import { takeWishForNewCluster } from './new-cluster-wish.ts';
 import { deleteDatabase, type SlotKind, takeSlot } from './node-database.ts';
 import type { SharedDisks } from './shared-disks.ts';
 
 const BLOCKED = 'This browser blocks storage, so a reload loses your cluster and your saved runs.';
+
+const UNSTORED = 'A reload loses this cluster, so save its run with Share and export.';
+const SILENT = `The browser’s storage does not answer. ${UNSTORED}`;
+
+/** How long a new cluster that the person has chosen waits for the storage, in real milliseconds. */
+const START_ANEW_LIMIT_MS = 10_000;
 
 const delays: Readonly<Record<StorageDelay, string>> = {
   slow: 'The browser’s storage is slow. The cluster continues as soon as it answers.',
@@ -21,6 +30,8 @@ export class PageStorage {
   /** Resolves to the reason why the page stores nothing, if it does not. */
   #decided: Promise<string | undefined> | undefined;
   #disks: SharedDisks | undefined;
+  /** Says where the run is that the person has given up for a new cluster. */
+  #remark: string | undefined;
   #isProblemTaken = false;
   /** Weak, so that a closed cluster is freed. */
   #clusters: readonly WeakRef<Waiting>[] = [];
@@ -37,12 +48,12 @@ export class PageStorage {
     return (await this.#decided) === undefined ? takeSlot(kind) : undefined;
   }
 
-  /** Waits for the decision. Only the first caller gets the sentence about a page that stores nothing. */
+  /** Waits for the decision. Only the first caller gets the sentence about a page that stores nothing, or about a run that was given up. */
   async takeProblem(): Promise<string | undefined> {
     const problem = await this.#decided;
     if (this.#isProblemTaken) return undefined;
     this.#isProblemTaken = true;
-    return problem;
+    return problem ?? this.#remark;
   }
 
   /** Tells a new worker where its database is. Call it after the decision, and before any other message to the worker. */
@@ -62,15 +73,35 @@ export class PageStorage {
   }
 
   async #decide(kind: SlotKind): Promise<string | undefined> {
-    // Without a slot, two tabs could write to the same databases.
-    const problem = await Promise.all([canUseIndexedDb(), takeSlot(kind)]).then(
-      ([canUse]) => (canUse ? undefined : BLOCKED),
-      (error: unknown) =>
-        error instanceof ClusterError ? `A reload loses this cluster, because ${error.message}` : BLOCKED,
-    );
+    const problem = takeWishForNewCluster() ? await this.#startAnew(kind) : await findObstacle(kind);
     if (problem === undefined) return undefined;
     const chunk = await loadChunk(import('./shared-disks.ts'));
     this.#disks = new chunk.SharedDisks();
     return problem;
+  }
+
+  /** Moves the saved run out of the slot. What has stopped its restore can stop this too, and then the page does without the storage. */
+  async #startAnew(kind: SlotKind): Promise<string | undefined> {
+    const { abandonSlot } = await loadChunk(import('./abandoned-run.ts'));
+    const abandon = async (): Promise<string | undefined> => {
+      const obstacle = await findObstacle(kind);
+      if (obstacle === undefined) this.#remark = await abandonSlot(await takeSlot(kind));
+      return obstacle;
+    };
+    const limit = new Promise<string>((resolve) => void setTimeout(resolve, START_ANEW_LIMIT_MS, SILENT));
+    return Promise.race([abandon().catch((error: unknown) => `${errorMessage(error)} ${UNSTORED}`), limit]);
+  }
+}
+
+/** Takes the page's slot. Resolves to the reason why the page can store nothing, if there is one. */
+async function findObstacle(kind: SlotKind): Promise<string | undefined> {
+  try {
+    // Without a slot, two tabs could write to the same databases.
+    const [canUse] = await Promise.all([canUseIndexedDb(), takeSlot(kind)]);
+    return canUse ? undefined : BLOCKED;
+  } catch (error) {
+    if (error instanceof ChunkLoadError) throw error;
+    if (error instanceof ClusterError) return `A reload loses this cluster, because ${error.message}`;
+    return isQuotaError(error) ? `${describeStorageFailure(error)} ${UNSTORED}` : BLOCKED;
   }
 }

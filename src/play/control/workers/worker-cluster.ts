@@ -1,7 +1,9 @@
+import { errorMessage } from '../../../core/base/errors.ts';
 import type { NodeId } from '../../../core/raft/types.ts';
 import { newClusterConfig, type Run } from '../../../core/timeline/run/run.ts';
 import { initialWorld, nodesOfRun } from '../../../core/timeline/run/world.ts';
 import { createRandomId } from '../browser/random-id.ts';
+import { holdWorker } from '../browser/page-hold.ts';
 import type { ClusterControl } from '../cluster-control.ts';
 import { loadChunk } from '../load-chunk.ts';
 import { playFrames } from '../run/clock.ts';
@@ -13,7 +15,7 @@ import type { Replay, RunSession } from '../run/run-session.ts';
 import { BrowserJournal } from './browser-journal.ts';
 import { DeferredEngine } from './deferred-engine.ts';
 import type { FastForwardOptions } from './fast-forward.ts';
-import { claimCluster, copyName, databaseName } from './node-database.ts';
+import { claimCluster, copyName, databaseName, releaseCluster } from './node-database.ts';
 import { PageStorage } from './page-storage.ts';
 import type { Resume, SimulatedStart } from './worker-engine.ts';
 import { shouldFastForward } from './jump-costs.ts';
@@ -42,7 +44,7 @@ const loadEngine = () => loadChunk(import('./engine-chunk.ts'));
  */
 export function createWorkerCluster(opened?: Run | 'last'): ClusterControl {
   const recording = opened === 'last' ? undefined : opened;
-  const slot = storage.takeSlot(opened === undefined ? 'slot' : 'link');
+  const journal = new BrowserJournal(storage.takeSlot(opened === undefined ? 'slot' : 'link'));
   const cluster = EngineCluster.create({
     seed: recording?.seed ?? DEFAULT_SEED,
     config: recording?.config ?? newClusterConfig,
@@ -63,11 +65,13 @@ export function createWorkerCluster(opened?: Run | 'last'): ClusterControl {
     simulate,
     waitForPresses: () => new Promise((resolve) => void setTimeout(resolve, NEXT_PRESS_MS)),
     restore,
-    journal: new BrowserJournal(slot),
+    keepUnrestored: (saved) => keepUnrestored(saved, journal),
+    journal,
     nameCluster: createRandomId,
     deleteDatabases: async (name, nodes) => {
       const databases = nodes.flatMap((node) => [databaseName(name, node), copyName(name, node)]);
       await Promise.all(databases.map((database) => storage.deleteDatabase(database)));
+      releaseCluster(name);
     },
   });
   void cluster.speed('auto');
@@ -89,7 +93,17 @@ function createWorker(id: NodeId): Worker {
     name: id,
   });
   storage.connect(worker);
-  return worker;
+  return holdWorker(worker);
+}
+
+async function keepUnrestored(saved: SavedRun, journal: BrowserJournal): Promise<string> {
+  try {
+    await (await loadChunk(import('./abandoned-run.ts'))).keepInRuns(saved);
+    return 'Its run is saved under Runs.';
+  } catch (error) {
+    journal.stop();
+    return `It stays stored in place of the new one, because its run could not be saved under Runs. ${errorMessage(error)}`;
+  }
 }
 
 async function fastForward(

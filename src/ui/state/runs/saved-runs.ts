@@ -20,16 +20,7 @@ import type { Timeline } from '../../../core/timeline/timeline.ts';
 import type { PlaygroundActions, PlaygroundStore } from '../store.ts';
 import { recall, remember } from '../../widgets/memory.ts';
 import { errorMessage } from '../../../core/base/errors.ts';
-
-/** The title of a run without a name that the page shows beside its own cluster. */
-export const UNNAMED = 'Another run';
-/** The same for the run of a link. */
-export const SHARED = 'Shared run';
-
-/** The name of a run with that title, if it has one. */
-export function nameInTitle(title: string | undefined): string | undefined {
-  return title === UNNAMED || title === SHARED ? undefined : title;
-}
+import { nameInTitle, UNNAMED } from './run-titles.ts';
 
 /** The number of events before a branch that are compared with its parent. An earlier difference changes these, too. */
 const COMPARED_EVENTS = 2_000;

@@ -1,13 +1,15 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { takeDatabaseLock } from '../../../../src/play/control/browser/database-lock.ts';
 
-/** A request to open a database, which the test answers. */
-class OpenRequest extends EventTarget {
-  readonly result = { version: 1, close: (): void => undefined };
-  error: { readonly name: string } | null = null;
+/** A request for a database, which the test answers. test/e2e/engines tries the lock in real browsers. */
+class Request extends EventTarget {
+  readonly result = Object.assign(new EventTarget(), { close: vi.fn() });
+  readonly error = null;
+  onsuccess: (() => void) | undefined;
 }
 
-let requests: OpenRequest[] = [];
+let requests: Request[] = [];
+let answersProbes = false;
 const channels = new Set<Channel>();
 
 class Channel extends EventTarget {
@@ -25,12 +27,20 @@ class Channel extends EventTarget {
   }
 }
 
+function ask(name: string): Request {
+  const request = new Request();
+  if (!name.endsWith('/probe')) requests.push(request);
+  else if (answersProbes) setTimeout(() => request.onsuccess?.());
+  return request;
+}
+
 beforeEach(() => {
   vi.useFakeTimers();
   requests = [];
+  answersProbes = false;
   channels.clear();
   vi.stubGlobal('BroadcastChannel', Channel);
-  vi.stubGlobal('indexedDB', { open: () => requests[requests.push(new OpenRequest()) - 1] });
+  vi.stubGlobal('indexedDB', { open: ask, deleteDatabase: ask });
 });
 afterEach(() => {
   vi.useRealTimers();
@@ -42,44 +52,64 @@ async function answer(...types: readonly string[]): Promise<void> {
   await vi.advanceTimersByTimeAsync(0);
 }
 
-async function takeAfter(name: string, waitMs: number): Promise<unknown> {
-  const lock = takeDatabaseLock(name);
-  await vi.advanceTimersByTimeAsync(waitMs);
+async function takeAfter(delayMs: number): Promise<unknown> {
+  const lock = takeDatabaseLock('lock', 0);
+  await vi.advanceTimersByTimeAsync(delayMs);
   await answer('success');
-  await vi.advanceTimersByTimeAsync(waitMs);
+  await vi.advanceTimersByTimeAsync(delayMs);
   await answer('upgradeneeded', 'success');
   return lock;
 }
 
 test('a browser that is only slow grants the lock', async () => {
-  expect(await takeAfter('slow', 8_000)).toBeTypeOf('function');
+  expect(await takeAfter(60_000)).toBeTypeOf('function');
 });
 
-test('a browser that never answers is not taken for another page', async () => {
-  const lock = takeDatabaseLock('silent');
-  await vi.advanceTimersByTimeAsync(60_000);
-  expect(await lock).toBe('unanswered');
-});
-
-test('a blocked upgrade proves a holder, also for the next attempt that waits behind it', async () => {
-  const first = takeDatabaseLock('blocked');
+test('of two pages that have deleted the database, only the one that creates it gets the lock', async () => {
+  const lock = takeDatabaseLock('lock', 0);
   await answer('success');
-  await answer('blocked');
-  await vi.advanceTimersByTimeAsync(3_000);
-  const second = takeDatabaseLock('blocked');
-  await vi.advanceTimersByTimeAsync(3_000);
-  expect([await first, await second]).toEqual([undefined, undefined]);
+  await answer('success');
+  expect(await lock).toBeUndefined();
+  expect(requests[1]?.result.close).toHaveBeenCalled();
 });
 
-test('the holder answers a page that waits behind the attempt of a third one', async () => {
-  await takeAfter('held', 0);
-  const lock = takeDatabaseLock('held');
-  await vi.advanceTimersByTimeAsync(3_000);
+test('a blocked deletion proves a holder at once', async () => {
+  const lock = takeDatabaseLock('lock', 0);
+  await answer('blocked');
   expect(await lock).toBeUndefined();
 });
 
+test('a page that waits gets the lock of a holder that closes in time', async () => {
+  const lock = takeDatabaseLock('lock', 2_000);
+  await answer('blocked');
+  await vi.advanceTimersByTimeAsync(1_900);
+  await answer('success');
+  await answer('upgradeneeded', 'success');
+  expect(await lock).toBeTypeOf('function');
+});
+
+test('the holder answers a page that waits behind the attempt of a third one', async () => {
+  await takeAfter(0);
+  expect(await takeDatabaseLock('lock', 0)).toBeUndefined();
+});
+
+test('a request that later ones overtake waits for a frozen holder', async () => {
+  answersProbes = true;
+  const lock = takeDatabaseLock('lock', 0);
+  await vi.advanceTimersByTimeAsync(4_000);
+  expect(await lock).toBeUndefined();
+});
+
+test('the holder takes the lock again if the browser closes its database', async () => {
+  await takeAfter(0);
+  requests[1]?.result.dispatchEvent(new Event('close'));
+  await answer('success');
+  await answer('upgradeneeded', 'success');
+  expect(await takeDatabaseLock('lock', 0)).toBeUndefined();
+});
+
 test('a failure of the storage is not taken for another page', async () => {
-  const lock = takeDatabaseLock('failing').catch(() => 'rejected');
+  const lock = takeDatabaseLock('lock', 0).catch(() => 'rejected');
   await answer('error');
   expect(await lock).toBe('rejected');
 });

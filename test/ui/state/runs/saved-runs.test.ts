@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { wirePlayground } from '../../../../src/ui/state/playground.ts';
-import { SavedRuns, UNNAMED } from '../../../../src/ui/state/runs/saved-runs.ts';
+import { UNNAMED } from '../../../../src/ui/state/runs/run-titles.ts';
+import { SavedRuns } from '../../../../src/ui/state/runs/saved-runs.ts';
 import { branchOffers } from '../../../../src/ui/views/actions/branch-items.tsx';
 import { memoryRuns } from '../../../support/memory-runs.ts';
 import { createSimulatedCluster } from '../../../support/simulated-cluster.ts';

@@ -1,0 +1,26 @@
+import type { SavedRun } from '../run/journal.ts';
+import { openRunList } from '../run/run-list.ts';
+import { continueReplay } from '../run/substitute-run.ts';
+import { BrowserJournal } from './browser-journal.ts';
+
+/** Empties the journal of a slot. Resolves to a sentence about its run, if it had one. Rejects, and changes nothing, if that is not kept. */
+export async function abandonSlot(slot: string): Promise<string | undefined> {
+  const journal = new BrowserJournal(Promise.resolve(slot));
+  const { saved } = await journal.load();
+  // The page reports a journal that cannot be read when it loads that itself.
+  if (saved === undefined) return undefined;
+  await keepInRuns(saved);
+  await journal.clear();
+  return 'The earlier cluster was not restored. Its run is saved under Runs.';
+}
+
+/** Adds the run of a cluster that is not restored to the saved runs, with the rest of a replay that was in progress. */
+export async function keepInRuns(saved: SavedRun): Promise<void> {
+  const { recording } = continueReplay(saved, { actions: saved.run.actions, powerReturn: undefined });
+  const { actions, untilUs } = (saved.hasNoDatabases === true ? saved.recording : undefined) ?? recording;
+  await openRunList().add({
+    ...saved.run,
+    actions: actions.map(({ atUs, action }) => ({ atUs, action })),
+    untilUs: Math.max(untilUs, saved.run.untilUs),
+  });
+}
