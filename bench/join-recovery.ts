@@ -1,7 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Browser } from 'playwright-core';
-import type { Driver } from '../test/support/browsers/driver.ts';
-import { findFirefox, launchFirefox } from '../test/support/browsers/firefox.ts';
+import type { DrivenBrowser, Driver } from '../test/support/browsers/driver.ts';
+import { findFirefox } from '../scripts/programs/other-browsers.mjs';
+import { launchFirefox } from '../test/support/browsers/firefox.ts';
 import type { Machines } from './join-machines.ts';
 import { launchChromium } from './page-site.ts';
 import type { Report } from './report.ts';
@@ -32,15 +33,16 @@ type Tab = Pick<Driver, 'evaluate'>;
 /** Measures how soon real pages are right again. It needs five machines. The page sleeps while n4 and n5 are away. */
 export async function measureRecovery(machines: Machines, report: Report): Promise<void> {
   const chromium = await launchChromium();
-  let firefox: Driver | undefined;
+  let firefox: DrivenBrowser | undefined;
   try {
     const page = await chromium.newPage({ viewport: VIEWPORT });
     await page.addInitScript(SLEEPING_CLOCK);
     await page.goto(machines.invitation, { timeout: TIMEOUT_MS });
     if (findFirefox() === undefined) console.error('Firefox is left out: install it, or set FIREFOX.');
-    else firefox = await launchFirefox(VIEWPORT);
-    await firefox?.open(machines.invitation);
-    const tabs = Object.entries<Tab>({ Chromium: page, ...(firefox && { Firefox: firefox }) });
+    else firefox = await launchFirefox();
+    const firefoxTab = await firefox?.openTab(VIEWPORT);
+    await firefoxTab?.open(machines.invitation);
+    const tabs = Object.entries<Tab>({ Chromium: page, ...(firefoxTab && { Firefox: firefoxTab }) });
     for (const [, tab] of tabs) await timeUntilShown(tab, 'n5', ':not([data-status=down])');
 
     await machines.ask('n4', 'POST', '/processes/n4/kill');

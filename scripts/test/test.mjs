@@ -5,6 +5,7 @@ import '../node-version.mjs';
 import { parseArgs } from 'node:util';
 import { runChecks } from '../check/checks.mjs';
 import { NO_BROWSER } from '../programs/chromium.mjs';
+import { describeMissingBrowsers } from '../programs/other-browsers.mjs';
 import { ensureSite, prepareTests, runFuzzer, runVitest } from './run-tests.mjs';
 import { drawSeed } from './soak-rounds.mjs';
 import { formatSum, formatTimes, printSlowest } from './test-report.mjs';
@@ -83,6 +84,7 @@ for (const name of ['build', ...parts.filter((part) => named.length === 0 || nam
 
 console.log(formatTimes(results));
 if (browser === undefined) console.log(`The browser tests were skipped. ${NO_BROWSER}`);
+if (tiers.includes('system')) for (const sentence of describeMissingBrowsers()) console.log(sentence);
 if (!process.env['TEST_SAMPLES']) {
   console.log('Tests that need samples from outside the repository are skipped, because TEST_SAMPLES is not set.');
 }

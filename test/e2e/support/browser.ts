@@ -79,7 +79,7 @@ function readStorage(origin: string, json = '{"origins":[]}'): StorageState {
 }
 
 /** Runs in the page. A later script may replace the clock that the frames report. */
-function slowFrames(frameMs: number): void {
+export function slowFrames(frameMs: number): void {
   const readMonotonic = performance.now.bind(performance);
   window.requestAnimationFrame = (draw) =>
     window.setTimeout(() => draw(performance.now()), Math.ceil(frameMs - (readMonotonic() % frameMs)));

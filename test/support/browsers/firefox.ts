@@ -2,56 +2,57 @@ import { on, once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { WebSocket } from 'ws';
-import { findOnPath, isExecutable } from '../../../scripts/programs/find-program.mjs';
+import { findFirefox } from '../../../scripts/programs/other-browsers.mjs';
 import { createHome, startBrowser } from './browser-process.ts';
-import { asJson, type Driver, type Viewport } from './driver.ts';
-
-const usualPaths = [
-  '/Applications/Firefox.app/Contents/MacOS/firefox',
-  'C:\\Program Files\\Mozilla Firefox\\firefox.exe',
-];
-
-export function findFirefox(): string | undefined {
-  return process.env['FIREFOX'] ?? findOnPath('firefox-esr') ?? findOnPath('firefox') ?? usualPaths.find(isExecutable);
-}
+import { asJson, type DrivenBrowser, type Driver, limitTime, type Viewport } from './driver.ts';
 
 type Evaluated = { result: { value: string } } | { exceptionDetails: { text: string } };
 
+type Send = (method: string, params: object) => Promise<unknown>;
+
 /** Drives Firefox without a window, by WebDriver BiDi. */
-export async function launchFirefox(viewport: Viewport): Promise<Driver> {
+export async function launchFirefox(): Promise<DrivenBrowser> {
   const home = createHome();
-  const downloads = Object.entries({ folderList: 2, dir: home, alwaysOpenPanel: false });
-  const preferences = downloads.map(
-    ([name, value]) => `user_pref("browser.download.${name}", ${JSON.stringify(value)});`,
-  );
-  writeFileSync(join(home, 'user.js'), preferences.join('\n'));
+  const preferences = Object.entries({
+    'browser.download.folderList': 2,
+    'browser.download.dir': home,
+    'browser.download.alwaysOpenPanel': false,
+    // Firefox would contact its maker's services.
+    'network.dns.disabled': true,
+  });
+  const lines = preferences.map(([name, value]) => `user_pref("${name}", ${JSON.stringify(value)});`);
+  writeFileSync(join(home, 'user.js'), lines.join('\n'));
   const args = ['--headless', '--no-remote', '--profile', home, '--remote-debugging-port', '0'];
   const { waitFor, stop } = startBrowser(findFirefox() ?? 'firefox', args, home);
   try {
     const address = await waitFor(async (output) => new URL('/session', /BiDi listening on (\S+)\s/.exec(output)?.[1]));
-    const send = await connect(address);
+    const sendUnlimited = await limitTime('the connection', connect(address));
+    const send: Send = (method, params) => limitTime(method, sendUnlimited(method, params));
     await send('session.new', { capabilities: {} });
-    const { context } = (await send('browsingContext.create', { type: 'tab' })) as { context: string };
-    await send('browsingContext.setViewport', { context, viewport });
-    return {
-      open: (url) => send('browsingContext.navigate', { context, url, wait: 'interactive' }),
-      reload: () => send('browsingContext.reload', { context, wait: 'interactive' }),
-      async evaluate(expression) {
-        const params = { expression: asJson(expression), target: { context }, awaitPromise: true };
-        const reply = (await send('script.evaluate', params)) as Evaluated;
-        if ('exceptionDetails' in reply) throw new Error(reply.exceptionDetails.text);
-        return JSON.parse(reply.result.value) as unknown;
-      },
-      perform: (source) => send('input.performActions', { context, actions: [source] }),
-      close: stop,
-    };
+    return { openTab: (viewport) => openTab(send, viewport), close: stop };
   } catch (error) {
     await stop();
     throw error;
   }
 }
 
-async function connect(address: URL): Promise<(method: string, params: object) => Promise<unknown>> {
+async function openTab(send: Send, viewport: Viewport): Promise<Driver> {
+  const { context } = (await send('browsingContext.create', { type: 'window' })) as { context: string };
+  await send('browsingContext.setViewport', { context, viewport });
+  return {
+    open: (url) => send('browsingContext.navigate', { context, url, wait: 'interactive' }),
+    reload: () => send('browsingContext.reload', { context, wait: 'interactive' }),
+    async evaluate(expression) {
+      const params = { expression: asJson(expression), target: { context }, awaitPromise: true };
+      const reply = (await send('script.evaluate', params)) as Evaluated;
+      if ('exceptionDetails' in reply) throw new Error(reply.exceptionDetails.text);
+      return JSON.parse(reply.result.value) as unknown;
+    },
+    perform: (source) => send('input.performActions', { context, actions: [source] }),
+  };
+}
+
+async function connect(address: URL): Promise<Send> {
   const socket = new WebSocket(address);
   await once(socket, 'open');
   let count = 0;

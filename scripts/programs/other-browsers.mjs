@@ -1,0 +1,26 @@
+// Finds Firefox and WebKit, in which the tests of test/e2e/engines run besides Chromium.
+import { findOnPath, isExecutable } from './find-program.mjs';
+
+const usualPaths = [
+  '/Applications/Firefox.app/Contents/MacOS/firefox',
+  'C:\\Program Files\\Mozilla Firefox\\firefox.exe',
+];
+
+const NO_FIREFOX = 'The tests in Firefox are skipped, because it is not installed, and FIREFOX is not set.';
+const NO_WEBKIT =
+  'The tests in WebKit are skipped. They need the Debian packages webkit2gtk-driver, xvfb, xauth and dbus-x11.';
+
+/** @returns {string | undefined} */
+export function findFirefox() {
+  return process.env['FIREFOX'] ?? findOnPath('firefox-esr') ?? findOnPath('firefox') ?? usualPaths.find(isExecutable);
+}
+
+/** @returns {boolean} */
+export function hasWebKit() {
+  return ['WebKitWebDriver', 'xvfb-run', 'xauth', 'dbus-run-session'].every((name) => findOnPath(name) !== undefined);
+}
+
+/** @returns {readonly string[]} */
+export function describeMissingBrowsers() {
+  return [...(findFirefox() === undefined ? [NO_FIREFOX] : []), ...(hasWebKit() ? [] : [NO_WEBKIT])];
+}

@@ -1,0 +1,91 @@
+import { expect, it, onTestFinished } from 'vitest';
+import { Room } from '../../adapter/hosted/room.ts';
+import { describeInEngines, PHONE, withoutTrust } from './engines.ts';
+import { goBack, leaveForManual } from './navigation.ts';
+
+async function host(...args: readonly string[]): Promise<Room> {
+  const room = new Room();
+  onTestFinished(() => room.end());
+  await room.host(...args);
+  return room;
+}
+
+const statuses = `globalThis.whitewater?.status().then(({ nodes }) => nodes.map(({ status }) => status).join())`;
+const ownNode = `globalThis.whitewater?.status().then(({ nodes, clock }) => nodes.find(({ id }) => id === clock.real?.member))`;
+
+/** A page that was too busy for its connections gives another reason. */
+const unreached = `whitewater.events().then((events) => events.flatMap(({ event: { action } }) =>
+  action?.type === 'crash' && action.node !== 'n1' && action.reason.includes('cannot be reached') ? action.reason : []))`;
+
+describeInEngines((open) => {
+  it('a paused node keeps neither the page nor its node from the others, and is noticed when it resumes', async () => {
+    const room = await host('--nodes', '3');
+    const tab = await open(room.invitation);
+    await tab.pressButton('Join as a node');
+    await tab.poll(statuses).toBe('up,up,up,up');
+    await tab.poll('Object.keys(localStorage).join()').toContain('whitewater.seats.');
+    await room.runUntilDone('lectern', 'put', 'x', '5');
+    await tab.poll(ownNode).toMatchObject({ store: { x: '5' } });
+    await tab.script(`await whitewater.pauseNode('n1');`);
+    await tab.reload();
+    await tab.poll(statuses).toBe('paused,up,up,up');
+    await tab.poll(`whitewater.set('y', '6').then(({ type }) => type)`).toBe('committed');
+    await tab.poll(ownNode).toMatchObject({ store: { x: '5', y: '6' } });
+    expect(await tab.evaluate(unreached)).toEqual([]);
+
+    await tab.script(`await whitewater.resumeNode('n1');`);
+    await tab.expectKeys({ x: '5', y: '6' }, 4);
+    await tab.expectNoErrors();
+  });
+
+  it('the node of a tab that was left runs in a second tab, and again in the first after Back', async () => {
+    const room = await host();
+    const first = await open(room.invitation);
+    await first.pressButton('Join as a node');
+    await room.runUntilDone('lectern', 'put', 'x', '5');
+    await first.poll(ownNode).toMatchObject({ store: { x: '5' } });
+    await first.poll('Object.keys(localStorage).join()').toContain('whitewater.seats.');
+    const { id } = (await first.evaluate(ownNode)) as { id: string };
+    await leaveForManual(first);
+
+    const second = await open(room.invitation);
+    await room.runUntilDone('lectern', 'put', 'y', '6');
+    await second.poll(ownNode).toMatchObject({ id, store: { x: '5', y: '6' } });
+    await leaveForManual(second);
+
+    await goBack(first);
+    await room.runUntilDone('lectern', 'put', 'z', '7');
+    await first.poll(ownNode).toMatchObject({ id, store: { x: '5', y: '6', z: '7' } });
+    await first.expectNoErrors();
+  });
+
+  it('a phone joins without a secure context, stores a write, and is the same node after a reload', async () => {
+    const room = await host();
+    const tab = await open(withoutTrust(room.invitation), PHONE);
+    expect(await tab.evaluate('isSecureContext')).toBe(false);
+    await tab.pressButton('Join as a node');
+    await room.runUntilDone('lectern', 'put', 'x', '5');
+    await tab.poll(ownNode).toMatchObject({ store: { x: '5' } });
+    const { id } = (await tab.evaluate(ownNode)) as { id: string };
+    await tab.poll('Object.keys(localStorage).join()').toContain('whitewater.seats.');
+    await tab.reload();
+    await room.runUntilDone('lectern', 'put', 'y', '6');
+    await tab.poll(ownNode).toMatchObject({ id, store: { x: '5', y: '6' } });
+    await tab.expectNoErrors();
+  });
+
+  it('a phone opens the diagram after its host has stopped', async () => {
+    const room = await host();
+    const tab = await open(room.invitation, PHONE);
+    await tab.evaluate('performance.setResourceTimingBufferSize(5000)');
+    await tab.pressButton('Only watch');
+    const missingParts = `fetch('lesson-parts.json').then((list) => list.json()).then((paths) =>
+      paths.filter((path) => performance.getEntriesByName(new URL(path, location).href).length === 0))`;
+    await tab.poll(missingParts).toEqual([]);
+    await room.stop('lectern');
+    await tab.pressButton('More panels');
+    await tab.press('[role=menuitem]', /^Diagram/);
+    await tab.poll(`document.querySelector('.diagram, .load-failure') !== null`).toBe(true);
+    expect(await tab.evaluate('document.body.innerText')).not.toContain('could not be loaded');
+  });
+});
