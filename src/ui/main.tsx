@@ -32,6 +32,8 @@ import { forScripts } from './state/scripted-control.ts';
 import { restoreSpeed, storeSpeed } from './state/stored-speed.ts';
 import { startTheme } from './widgets/theme.ts';
 import { createFrameScheduler } from './state/frame-scheduler.ts';
+import { UNNAMED } from './state/runs/run-titles.ts';
+import { isNewClusterWished } from '../play/control/workers/new-cluster-wish.ts';
 import { takeIsBesideOtherTab } from '../play/control/workers/node-database.ts';
 
 // In a browser that is too old, a sentence has replaced it. The address then stays whole, so that another browser can open it.
@@ -237,6 +239,13 @@ function startReports(): void {
   actions.attempt(async () => (await loadFileOpener()).followReports(store, actions));
 }
 
+/** Starts a new cluster in place of a link or a challenge that did not open. The page's own cluster stays as it is. */
+function startAnewBeside(): void {
+  for (const key of ['shared-link', 'link-run']) remember(key, '', 'sessionStorage');
+  remember('link', UNNAMED, 'sessionStorage');
+  start(createWorkerCluster('last'), { opened: UNNAMED });
+}
+
 async function startPage(): Promise<void> {
   /** The title of the run that this tab had opened before it was reloaded. */
   const openedBefore = recall('link', 'sessionStorage') ?? '';
@@ -245,6 +254,7 @@ async function startPage(): Promise<void> {
   } else if (isHostedPage()) await startHosted();
   else if (isServedPage()) await startServed();
   else if (document.querySelector(`meta[name="${REPORT_PAGE_MARK}"]`) !== null) startReports();
+  else if (isNewClusterWished('link')) startAnewBeside();
   else if (location.hash.startsWith('#run=')) await startLinked('address');
   else if (recall('challenge', 'sessionStorage') && !location.hash.startsWith('#story=')) {
     await startLinked('challenge');

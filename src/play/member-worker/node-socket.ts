@@ -34,6 +34,7 @@ class ProbedSocket implements PageSocket {
     this.#socket?.send(text);
   }
 
+  /** Before the handshake it sends no event, because an owner ignores a socket that it has closed. */
   close(): void {
     this.#probe.abort();
     this.#socket?.close();

@@ -1,10 +1,9 @@
 import { Activity, type ReactNode, useEffect, useRef, useState } from 'react';
 import { reloadWithNewCluster } from '../../play/control/workers/new-cluster-wish.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../state/hooks.ts';
-import { UNNAMED } from '../state/runs/run-titles.ts';
 import type { Playground } from '../state/store.ts';
 import { Button } from '../widgets/button.tsx';
-import { remember } from '../widgets/memory.ts';
+import { replaceAddress } from '../widgets/browser-history.ts';
 import { Translatable } from '../widgets/translatable.tsx';
 import './run-gate.css';
 
@@ -51,7 +50,7 @@ const messages = {
   starting: { title: 'Starting…', text: 'The page looks for a saved cluster.' },
   restoring: { title: 'Restoring…', text: 'The page restores the saved cluster.' },
   opening: { title: 'Opening…', text: 'The page plays the run up to the moment that it will show.' },
-  stalled: { title: 'Not restored yet', text: `The restore has shown no progress for ${STALL_S} seconds.` },
+  stalled: { title: 'Still waiting', text: `The cluster has shown no progress for ${STALL_S} seconds.` },
   failed: { title: 'Not restored', text: 'Reload the page to try again.' },
 } as const;
 
@@ -63,8 +62,11 @@ function messageOf({ missingRun, clock }: Playground): (typeof messages)[keyof t
 
 /** True while a restore has stayed at one step for too long. It goes on meanwhile, because the storage may only be slow. */
 function useIsStalled(): boolean {
-  const step = usePlayground(({ clock }) =>
-    clock.missingRun === 'awaited' ? `${clock.task} ${clock.progress?.share}` : undefined,
+  const step = usePlayground(({ clock, opened }) =>
+    // A link or a challenge is played again after a reload, so its cluster waits for no saved run.
+    clock.missingRun === 'awaited' || (clock.missingRun === undefined && opened !== undefined)
+      ? `${clock.task} ${clock.progress?.share}`
+      : undefined,
   );
   const [stalledStep, setStalledStep] = useState<string>();
   useEffect(() => {
@@ -84,9 +86,9 @@ function MissingRunMessage() {
   const isStalled = useIsStalled();
   const message = usePlayground((playground) => (isStalled ? messages.stalled : messageOf(playground)));
   const startAnew = (): void => {
-    // The title was that of the run before.
-    if (store.getState().opened !== undefined) remember('link', UNNAMED, 'sessionStorage');
-    reloadWithNewCluster();
+    const isBeside = store.getState().opened !== undefined;
+    if (isBeside) replaceAddress(location.pathname + location.search);
+    reloadWithNewCluster(isBeside ? 'link' : 'slot');
   };
   const progress = usePlayground(({ clock }) => clock.progress);
   return (

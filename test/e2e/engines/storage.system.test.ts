@@ -33,6 +33,9 @@ describeInEngines((open) => {
 
     const second = await open(site);
     await write(second, 'c');
+    // The page lists all databases some seconds after its start, while its request for the first slot still waits.
+    await second.evaluate('void indexedDB.databases()');
+    await second.script(`await whitewater.restart('n1');`);
     await write(first, 'd');
     for (const tab of [first, second]) {
       await tab.reload();
@@ -102,7 +105,7 @@ describeInEngines((open) => {
       };
     }))`);
     await followLinkToPlay(tab);
-    await tab.poll('document.body.innerText').toContain('The restore has shown no progress for 15 seconds.');
+    await tab.poll('document.body.innerText').toContain('The cluster has shown no progress for 15 seconds.');
     await tab.pressButton('Start a new cluster');
     await tab.poll(notices).toContain('Its run is saved under Runs.');
     await write(tab, 'b');

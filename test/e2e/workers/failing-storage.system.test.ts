@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { describe, expect, it } from 'vitest';
+import { encodeLink } from '../../../src/play/control/run/run-link.ts';
 import { openPage } from '../support/browser.ts';
 import {
   getRun,
@@ -13,7 +14,7 @@ import {
   writeKey,
 } from '../support/playground.ts';
 
-const STALLED = 'The restore has shown no progress for 15 seconds.';
+const STALLED = 'The cluster has shown no progress for 15 seconds.';
 
 /** Shortens the page's waits for a restore and for a new cluster, if the test has said that they are in vain. */
 const shortenWaits = `{
@@ -97,6 +98,21 @@ describe('A restore that makes no progress', () => {
     await reloadPage(page);
     expect(await hasKey(page)).toBe(true);
   });
+});
+
+it('A link that waits for the storage offers a new cluster, and the own cluster stays', async () => {
+  const page = await openWithKey();
+  const link = await encodeLink({ ...(await getRun(page)), actions: [] }, { moment: { atUs: 0 } });
+  await page.goto(new URL('favicon.svg', page.url()).href);
+  await page.evaluate(() => sessionStorage.setItem('hangs', '/journal/link'));
+  await page.goto(new URL(`./#${link}`, page.url()).href);
+  await page.getByRole('button', { name: 'Start a new cluster' }).click();
+  const back = page.getByRole('button', { name: 'Back to my cluster' });
+  await back.click();
+  await back.waitFor({ state: 'detached' });
+  await endFaults(page);
+  await reloadPage(page);
+  expect(await hasKey(page)).toBe(true);
 });
 
 describe('A cluster that cannot be restored', () => {

@@ -1,5 +1,4 @@
 import { promisifyRequest } from 'idb-keyval';
-import { releaseAndReload } from './page-hold.ts';
 
 /** How often a waiting page looks for signs of a holder, in milliseconds. */
 const ASK_EVERY_MS = 1_000;
@@ -8,47 +7,42 @@ const MAX_OVERTAKES = 3;
 
 /**
  * A lock for pages without Web Locks that ends exactly with its page, also if a phone closes that without notice. Resolves to the function
- * that releases the lock, or to undefined if another page still has it after `waitMs`. Rejects if the storage fails.
+ * that releases the lock, or to undefined if another page still has it after `waitMs`. Rejects if the storage fails. `onLost`
+ * is called if the browser closes the database, as phones do in the background.
  *
  * The holder is the page that has created the empty database of that name, and it keeps that database open. To take the lock, a page
  * deletes the database and opens it. IndexedDB deletes a database only when no page has it open, and tells only one page that it has
  * created it. So there are never two holders, whatever the timing. A deletion that a page has given up waits harmlessly until the
  * holder has gone.
  */
-export async function takeDatabaseLock(name: string, waitMs: number): Promise<(() => void) | undefined> {
+export async function takeDatabaseLock(
+  name: string,
+  waitMs: number,
+  onLost?: () => void,
+): Promise<(() => void) | undefined> {
   if (!(await isAnswered(indexedDB.deleteDatabase(name), name, waitMs))) return undefined;
   const opening = indexedDB.open(name);
   const creation = { hasHappened: false };
   opening.addEventListener('upgradeneeded', () => (creation.hasHappened = true));
   if (!(await isAnswered(opening, name, waitMs))) opening.addEventListener('success', () => opening.result.close());
-  else if (creation.hasHappened) return hold(name, opening.result);
+  else if (creation.hasHappened) return hold(name, opening.result, onLost);
   else opening.result.close();
   return undefined;
 }
 
-function hold(name: string, database: IDBDatabase): () => void {
+function hold(name: string, database: IDBDatabase, onLost?: () => void): () => void {
   const channel = new BroadcastChannel(name);
   channel.addEventListener('message', ({ data }) => {
     if (data === 'ask') channel.postMessage('held');
   });
-  let isReleased = false;
-  let release = (): void => {
+  database.addEventListener('close', () => {
+    channel.close();
+    onLost?.();
+  });
+  return () => {
     channel.close();
     database.close();
     indexedDB.deleteDatabase(name);
-  };
-  const takeAgain = async (): Promise<void> => {
-    channel.close();
-    const next = await takeDatabaseLock(name, 0).catch(() => undefined);
-    if (isReleased) next?.();
-    else if (next === undefined) releaseAndReload();
-    else release = next;
-  };
-  // Phones close the databases of tabs in the background.
-  database.addEventListener('close', () => void takeAgain());
-  return () => {
-    if (!isReleased) release();
-    isReleased = true;
   };
 }
 

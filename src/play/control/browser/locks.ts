@@ -6,15 +6,15 @@ type Release = () => void;
 
 /**
  * Takes a lock among the pages of this origin. Resolves to the function that releases it, or to undefined if another page still has it
- * after `waitMs`. Unless released, it is held until the page is closed or left. Rejects if the browser offers neither Web Locks nor
- * IndexedDB.
+ * after `waitMs`. Unless released, it is held until the page is closed or left, or until the browser takes it away and `onLost` is called.
+ * Rejects if the browser offers neither Web Locks nor IndexedDB.
  */
-export async function takeLock(name: string, waitMs = 0): Promise<Release | undefined> {
+export async function takeLock(name: string, waitMs = 0, onLost?: () => void): Promise<Release | undefined> {
   if (hasReleasedStorage()) return never();
   const release = await takeWebLock(name, waitMs).catch(async () => {
     // Pages from other machines without HTTPS have no Web Locks.
     const { takeDatabaseLock } = await loadChunk(import('./database-lock.ts'));
-    return takeDatabaseLock(`${name}/lock`, waitMs);
+    return takeDatabaseLock(`${name}/lock`, waitMs, onLost);
   });
   const withdraw = release && holdWhileShown(release);
   if (hasReleasedStorage()) return never();

@@ -1,3 +1,4 @@
+import type { NodeId } from '../../../core/raft/types.ts';
 import type { FromMember } from '../../member-worker/member-protocol.ts';
 import { canUseIndexedDb } from '../browser/indexed-db-check.ts';
 import { takeLock } from '../browser/locks.ts';
@@ -10,6 +11,9 @@ import { databaseName, type MemberFactory, NameTakenError } from './tab-member.t
 
 /** The prefix of the session storage key under which a tab remembers its node in a cluster. */
 const STORAGE_PREFIX = 'whitewater.member.';
+
+/** A busy browser can take many seconds to open an empty database. */
+const LOCK_LIMIT_MS = 40_000;
 
 const NO_STORAGE = 'This tab cannot be a member, because the browser blocks the storage for its log.';
 
@@ -32,14 +36,23 @@ export const browserMembers: MemberFactory = {
     await deleteDatabase(databaseName(cluster, node));
   },
 
-  async lock(node, cluster) {
-    if (!(await canUseIndexedDb())) throw new ClusterError(NO_STORAGE);
-    // A duplicated tab remembers the same node.
-    const release = await takeLock(databaseName(cluster, node)).catch((error: unknown) => {
-      throw new ClusterError(`${node} cannot start. ${describeStorageFailure(error)}`);
+  lock(node, cluster) {
+    const locking = lockDatabase(node, cluster);
+    return new Promise((resolve, reject) => {
+      const giveUp = (): void => {
+        reject(
+          new ClusterError(
+            `${node} cannot start, because the browser's storage does not answer. Close other tabs of this page, and try again.`,
+          ),
+        );
+        locking.then(
+          (release) => release(),
+          () => undefined,
+        );
+      };
+      const limit = setTimeout(giveUp, LOCK_LIMIT_MS);
+      locking.then(resolve, reject).finally(() => clearTimeout(limit));
     });
-    if (release === undefined) throw new NameTakenError(`${node} runs in another tab already.`);
-    return release;
   },
 
   spawn(node, onMessage) {
@@ -57,3 +70,13 @@ export const browserMembers: MemberFactory = {
     return holdWorker(worker);
   },
 };
+
+/** A duplicated tab remembers the same node. A browser that takes the lock away also closes the node's database, which restarts the node. */
+async function lockDatabase(node: NodeId, cluster: string): Promise<() => void> {
+  if (!(await canUseIndexedDb())) throw new ClusterError(NO_STORAGE);
+  const release = await takeLock(databaseName(cluster, node)).catch((error: unknown) => {
+    throw new ClusterError(`${node} cannot start. ${describeStorageFailure(error)}`);
+  });
+  if (release === undefined) throw new NameTakenError(`${node} runs in another tab already.`);
+  return release;
+}

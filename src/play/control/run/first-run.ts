@@ -18,7 +18,7 @@ export async function openFirstRun(loop: RunLoop, jumps: RunJumps, isUnwanted: (
   const problem = prepare && (await prepare());
   if (problem !== undefined) loop.notify('problem', problem, { type: 'page' });
   const loaded = recording === undefined ? await journal?.load() : undefined;
-  if (loaded?.problem !== undefined) loop.notify('problem', loaded.problem);
+  if (loaded?.problem !== undefined) loop.notify('problem', loaded.problem, { type: 'page' });
   const saved = loaded?.saved;
   if (saved !== undefined && (await continueSavedRun(loop, jumps, saved, isUnwanted))) return;
   // The first picture does not wait for the workers.
@@ -46,14 +46,14 @@ async function continueSavedRun(
     await ('recording' in restored ? replay(loop, jumps, saved, restored) : restartNodes(loop, saved, restored));
     return true;
   } catch (error) {
-    if (error instanceof ChunkLoadError) throw error;
+    if (error instanceof ChunkLoadError || loop.isClosed) throw error;
     const isWanted = !isUnwanted();
     const whereabouts = isWanted ? await keepUnrestored?.(saved) : undefined;
     await jumps.dispose();
     // A reset keeps the seed of the run before it.
     loop.show(loop.createParts(isWanted ? seed : saved.run.seed, config));
     const why = `The saved cluster cannot be restored, so a new one starts: ${errorMessage(error).replace(/\.?$/, '.')}`;
-    if (isWanted) loop.notify('problem', whereabouts === undefined ? why : `${why} ${whereabouts}`);
+    if (isWanted) loop.notify('problem', whereabouts === undefined ? why : `${why} ${whereabouts}`, { type: 'page' });
     return false;
   }
 }

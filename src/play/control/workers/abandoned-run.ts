@@ -3,13 +3,18 @@ import { openRunList } from '../run/run-list.ts';
 import { continueReplay } from '../run/substitute-run.ts';
 import { BrowserJournal } from './browser-journal.ts';
 
-/** Empties the journal of a slot. Resolves to a sentence about its run, if it had one. Rejects, and changes nothing, if that is not kept. */
-export async function abandonSlot(slot: string): Promise<string | undefined> {
+/**
+ * Empties the journal of a slot. Resolves to a sentence about its run, if it had one. The journal stays as it is if that run
+ * cannot be kept, or if `signal` says that the page has given up waiting.
+ */
+export async function abandonSlot(slot: string, signal: AbortSignal): Promise<string | undefined> {
   const journal = new BrowserJournal(Promise.resolve(slot));
   const { saved } = await journal.load();
   // The page reports a journal that cannot be read when it loads that itself.
   if (saved === undefined) return undefined;
+  signal.throwIfAborted();
   await keepInRuns(saved);
+  signal.throwIfAborted();
   await journal.clear();
   return 'The earlier cluster was not restored. Its run is saved under Runs.';
 }

@@ -1,16 +1,18 @@
 import { readItem, writeItem } from '../browser/web-storage.ts';
+import type { SlotKind } from './node-database.ts';
 
 const KEY = 'whitewater/starts-anew';
 
 /** Gives up a restore that makes no progress. Only a reload ends all that it waits for, so the next page starts the new cluster. */
-export function reloadWithNewCluster(): void {
-  writeItem('sessionStorage', KEY, 'true');
+export function reloadWithNewCluster(kind: SlotKind): void {
+  writeItem('sessionStorage', KEY, kind);
   location.reload();
 }
 
-/** Returns true, once, in that next page. */
-export function takeWishForNewCluster(): boolean {
-  const isWished = readItem('sessionStorage', KEY) === 'true';
-  if (isWished) writeItem('sessionStorage', KEY, '');
-  return isWished;
+export function isNewClusterWished(kind: SlotKind): boolean {
+  return readItem('sessionStorage', KEY) === kind;
+}
+
+export function forgetWishForNewCluster(): void {
+  if (readItem('sessionStorage', KEY) !== undefined) writeItem('sessionStorage', KEY, '');
 }

@@ -1,5 +1,6 @@
 import type { NodeId } from '../../../core/raft/types.ts';
 import { takeLock } from '../browser/locks.ts';
+import { releaseAndReload } from '../browser/page-hold.ts';
 import { readItem, writeItem } from '../browser/web-storage.ts';
 import { ClusterError } from '../cluster-error.ts';
 import { promisifyRequest } from 'idb-keyval';
@@ -77,10 +78,12 @@ export async function takeSlot(kind: SlotKind): Promise<string> {
 async function findSlot(kind: SlotKind): Promise<string> {
   const key = `whitewater/${kind}`;
   const own = readItem('sessionStorage', key);
-  if (own !== undefined && (await takeLock(`whitewater/${own}`, RELEASE_TIMEOUT_MS)) !== undefined) return own;
+  // Another tab can change the journal of a lost slot, so this page must not write to it again.
+  const take = (slot: string, waitMs = 0): Promise<unknown> => takeLock(`whitewater/${slot}`, waitMs, releaseAndReload);
+  if (own !== undefined && (await take(own, RELEASE_TIMEOUT_MS)) !== undefined) return own;
   for (let number = 1; number <= MAX_SLOTS; number += 1) {
     const slot = `${kind}-${number}`;
-    if ((await takeLock(`whitewater/${slot}`)) === undefined) continue;
+    if ((await take(slot)) === undefined) continue;
     writeItem('sessionStorage', key, slot);
     if (kind === 'slot') isBesideOtherTab = number > 1;
     return slot;

@@ -1,11 +1,12 @@
 import { errorMessage } from '../../../core/base/errors.ts';
 import { SLOW_STORAGE_MS, type StorageDelay, type StorageIsDelayed } from '../../node-worker/slow-storage.ts';
 import { canUseIndexedDb } from '../browser/indexed-db-check.ts';
+import { holdWorker } from '../browser/page-hold.ts';
 import { describeStorageFailure, isQuotaError } from '../browser/storage-words.ts';
 import { ClusterError } from '../cluster-error.ts';
 import { ChunkLoadError, loadChunk } from '../load-chunk.ts';
-import { takeWishForNewCluster } from './new-cluster-wish.ts';
-import { deleteDatabase, type SlotKind, takeSlot } from './node-database.ts';
+import { forgetWishForNewCluster, isNewClusterWished } from './new-cluster-wish.ts';
+import { claimCluster, deleteDatabase, type SlotKind, takeSlot } from './node-database.ts';
 import type { SharedDisks } from './shared-disks.ts';
 
 const BLOCKED = 'This browser blocks storage, so a reload loses your cluster and your saved runs.';
@@ -64,8 +65,18 @@ export class PageStorage {
       this.#toldMs = performance.now();
       for (const cluster of this.#clusters) cluster.deref()?.reportDelay(delays[data.storageDelay]);
     });
-    this.#disks?.connect(worker);
+    // A cluster in memory blocks no other page, and would not survive a reload. So it stays in the back-forward cache.
+    if (this.#disks === undefined) holdWorker(worker);
+    else this.#disks.connect(worker);
   }
+
+  /** Claims the databases of that cluster, if the page stores any. */
+  readonly claimCluster = (cluster: string): void => {
+    this.#decided?.then(
+      (problem) => problem === undefined && claimCluster(cluster),
+      () => undefined,
+    );
+  };
 
   async deleteDatabase(name: string): Promise<void> {
     if (this.#disks === undefined) await deleteDatabase(name);
@@ -73,7 +84,9 @@ export class PageStorage {
   }
 
   async #decide(kind: SlotKind): Promise<string | undefined> {
-    const problem = takeWishForNewCluster() ? await this.#startAnew(kind) : await findObstacle(kind);
+    const isAnew = isNewClusterWished(kind);
+    forgetWishForNewCluster();
+    const problem = isAnew ? await this.#startAnew(kind) : await findObstacle(kind);
     if (problem === undefined) return undefined;
     const chunk = await loadChunk(import('./shared-disks.ts'));
     this.#disks = new chunk.SharedDisks();
@@ -83,12 +96,14 @@ export class PageStorage {
   /** Moves the saved run out of the slot. What has stopped its restore can stop this too, and then the page does without the storage. */
   async #startAnew(kind: SlotKind): Promise<string | undefined> {
     const { abandonSlot } = await loadChunk(import('./abandoned-run.ts'));
+    const deadline = new AbortController();
     const abandon = async (): Promise<string | undefined> => {
       const obstacle = await findObstacle(kind);
-      if (obstacle === undefined) this.#remark = await abandonSlot(await takeSlot(kind));
+      if (obstacle === undefined) this.#remark = await abandonSlot(await takeSlot(kind), deadline.signal);
       return obstacle;
     };
     const limit = new Promise<string>((resolve) => void setTimeout(resolve, START_ANEW_LIMIT_MS, SILENT));
+    void limit.then(() => deadline.abort());
     return Promise.race([abandon().catch((error: unknown) => `${errorMessage(error)} ${UNSTORED}`), limit]);
   }
 }

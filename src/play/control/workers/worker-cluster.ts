@@ -3,7 +3,6 @@ import type { NodeId } from '../../../core/raft/types.ts';
 import { newClusterConfig, type Run } from '../../../core/timeline/run/run.ts';
 import { initialWorld, nodesOfRun } from '../../../core/timeline/run/world.ts';
 import { createRandomId } from '../browser/random-id.ts';
-import { holdWorker } from '../browser/page-hold.ts';
 import type { ClusterControl } from '../cluster-control.ts';
 import { loadChunk } from '../load-chunk.ts';
 import { playFrames } from '../run/clock.ts';
@@ -15,7 +14,7 @@ import type { Replay, RunSession } from '../run/run-session.ts';
 import { BrowserJournal } from './browser-journal.ts';
 import { DeferredEngine } from './deferred-engine.ts';
 import type { FastForwardOptions } from './fast-forward.ts';
-import { claimCluster, copyName, databaseName, releaseCluster } from './node-database.ts';
+import { copyName, databaseName, releaseCluster } from './node-database.ts';
 import { PageStorage } from './page-storage.ts';
 import type { Resume, SimulatedStart } from './worker-engine.ts';
 import { shouldFastForward } from './jump-costs.ts';
@@ -35,6 +34,7 @@ const MIN_STAND_IN_US = 5_000_000;
 const MAX_STAND_IN_NODES = 9;
 
 const storage = new PageStorage();
+const { claimCluster } = storage;
 
 const loadEngine = () => loadChunk(import('./engine-chunk.ts'));
 
@@ -93,7 +93,7 @@ function createWorker(id: NodeId): Worker {
     name: id,
   });
   storage.connect(worker);
-  return holdWorker(worker);
+  return worker;
 }
 
 async function keepUnrestored(saved: SavedRun, journal: BrowserJournal): Promise<string> {

@@ -100,12 +100,14 @@ test('a request that later ones overtake waits for a frozen holder', async () =>
   expect(await lock).toBeUndefined();
 });
 
-test('the holder takes the lock again if the browser closes its database', async () => {
-  await takeAfter(0);
-  requests[1]?.result.dispatchEvent(new Event('close'));
+test('the holder learns that the browser has closed its database', async () => {
+  const onLost = vi.fn();
+  const lock = takeDatabaseLock('lock', 0, onLost);
   await answer('success');
   await answer('upgradeneeded', 'success');
-  expect(await takeDatabaseLock('lock', 0)).toBeUndefined();
+  await lock;
+  requests[1]?.result.dispatchEvent(new Event('close'));
+  expect(onLost).toHaveBeenCalledOnce();
 });
 
 test('a failure of the storage is not taken for another page', async () => {
