@@ -160,15 +160,14 @@ export class Timeline {
     return this.#hasMovedEvents;
   }
 
-  /** Returns a timeline with these events in place of those that are held. Its outline knows nothing of dropped events. */
-  withEvents(events: readonly TimelineEvent[]): Timeline {
+  /** Returns a timeline that goes on where the events that are held begin. Its outline knows nothing of dropped events. */
+  withoutEvents(): Timeline {
     const copy = new Timeline(this.config, { maxEvents: this.maxEvents });
     const before = this.#viewBefore(0);
     copy.#blocks = [{ first: this.first, beforeUs: before.atUs, before, events: [] }];
     copy.#view = before;
     copy.#length = this.first;
     copy.requests = undefined;
-    copy.append(events);
     return copy;
   }
 

@@ -234,6 +234,8 @@ export interface ClusterControl extends ScreenControl {
 /** The part of a cluster that is for the screen, and not for scripts. */
 interface ScreenControl {
   readonly pacer?: PacerControl;
+  /** The run so far, and the rest of a replay that is in progress. */
+  wholeRun?(): Promise<Run>;
   /** Whether a simulated leader gets the changes of members that it is certain to refuse. A challenge would count them as moves. */
   recordsRefusals?: boolean;
   /**

@@ -6,6 +6,7 @@ export type RunControl = Pick<
   | 'status'
   | 'events'
   | 'run'
+  | 'wholeRun'
   | 'subscribe'
   | 'dispose'
   | 'play'

@@ -1,15 +1,20 @@
-import { type Excerpt, rowsOf } from '../../core/timeline/export/excerpt.ts';
-import { writeNdjson } from '../../core/timeline/export/ndjson.ts';
+import { type TimelineEvent, withoutRecord } from '../../core/timeline/events/event.ts';
+import type { Excerpt } from '../../core/timeline/export/excerpt.ts';
+import type { HiddenTexts } from '../../core/timeline/export/hidden-texts.ts';
+import { headerOf, lineOf } from '../../core/timeline/export/ndjson.ts';
 import { MAX_REPORT_TIMELINE_BYTES, writeTimelineComment } from '../../core/timeline/input/report-run.ts';
 
 // A real cluster cannot be replayed from a seed, so its report opens again only if it holds the events.
 
 const EMBEDDED = 'The file holds all recorded events of this time, so Whitewater can open and check it.';
-const UNFILTERED =
-  'The file also holds the events that the filter hides, with their keys and values, so Whitewater can open and check it.';
+const UNFILTERED = 'The file also holds the events that the filter hides, so Whitewater can open and check it.';
+const HIDDEN = 'Keys and values that the report does not list in full are replaced by placeholders such as <hidden 1>.';
 const TOO_LARGE = `The events exceed the ${MAX_REPORT_TIMELINE_BYTES / 1_000_000} MB that a report holds, so Whitewater cannot open or check this file. For that, save Timeline (NDJSON), or choose a shorter time.`;
 const ONLY_TEXT =
   'This Markdown report holds only text, so Whitewater cannot open or check it. For that, save the HTML report or Timeline (NDJSON).';
+
+/** The page can draw between two pieces. */
+const PIECE_EVENTS = 500;
 
 interface EmbeddedTimeline {
   /** Empty if the events are too large. */
@@ -18,14 +23,23 @@ interface EmbeddedTimeline {
   readonly remark: string;
 }
 
-/** Returns undefined unless the cluster is real. Only the time range of the filter applies, because the checks need all events. */
-export function* embedTimeline(excerpt: Excerpt): Generator<string, EmbeddedTimeline | undefined, void> {
-  if (excerpt.provenance.origin !== 'real') return undefined;
-  const whole: Excerpt = { ...excerpt, filter: { heartbeats: true } };
-  const comment = yield* writeTimelineComment(writeNdjson(whole, rowsOf(whole)));
+/** Only the time range of the filter applies, because the checks need all events. */
+export function* embedTimeline(excerpt: Excerpt, texts: HiddenTexts): Generator<string, EmbeddedTimeline, void> {
+  const header = texts.hide(headerOf({ ...excerpt, filter: { heartbeats: true } }));
+  const pieces: (readonly TimelineEvent[])[] = [];
+  for (let from = 0; from < excerpt.events.length; from += PIECE_EVENTS) {
+    pieces.push(excerpt.events.slice(from, from + PIECE_EVENTS).map((event) => texts.hide(withoutRecord(event))));
+    yield '';
+  }
+  const lines = function* (): Generator<string, void, void> {
+    yield `${JSON.stringify({ ...header, ...(texts.hasHidden && { remark: HIDDEN }) })}\n`;
+    for (const piece of pieces) yield piece.map(lineOf).join('');
+  };
+  const comment = yield* writeTimelineComment(lines());
   if (comment === undefined) return { comment: '', remark: TOO_LARGE };
   const { actors, kinds, key } = excerpt.filter;
-  return { comment, remark: (actors ?? kinds ?? key) === undefined ? EMBEDDED : UNFILTERED };
+  const content = (actors ?? kinds ?? key) === undefined ? EMBEDDED : UNFILTERED;
+  return { comment, remark: texts.hasHidden ? `${content} ${HIDDEN}` : content };
 }
 
 /** Markdown has to fit into an issue, which leaves no room for a timeline. */

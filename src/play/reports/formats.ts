@@ -3,6 +3,7 @@ import type { Timeline } from '../../core/timeline/timeline.ts';
 import { writeChromeTrace } from '../../core/timeline/export/chrome-trace.ts';
 import { writeCsv } from '../../core/timeline/export/csv.ts';
 import {
+  describeMissingTime,
   describeRow,
   type Excerpt,
   excerptOf,
@@ -204,6 +205,8 @@ export function formatOf(name: FormatName): ExportFormat {
 interface ExportRequest extends ExportContext {
   readonly format: FormatName;
   readonly filter?: ExportFilter;
+  /** The result of `restoreOwnTimes`, from a caller that cannot wait for all its steps at once. */
+  readonly withOwnTimes?: Timeline;
 }
 
 interface ExportPiece {
@@ -214,15 +217,26 @@ interface ExportPiece {
   readonly remark: string | undefined;
 }
 
-/** `remark` says what the file leaves out or changes. `error` says why the format cannot express the chosen events. */
-type PreparedExport =
-  { readonly pieces: Generator<ExportPiece, void, void>; readonly remark?: string } | { readonly error: string };
+interface ChosenExport {
+  readonly pieces: Generator<ExportPiece, void, void>;
+  /** What the file leaves out or changes. */
+  readonly remark?: string | undefined;
+}
+
+/** Why the format cannot express the chosen events. */
+interface Refusal {
+  readonly error: string;
+}
+
+/** `missingUntilUs` is set if the file lacks the start of the chosen time, up to that moment. */
+type PreparedExport = (ChosenExport & Pick<Excerpt, 'missingUntilUs'>) | Refusal;
 
 const LOST_FAILURE = 'Only the NDJSON timeline keeps the verdict of the exam. A check of this file can find nothing.';
 
 /** Chooses the events of an export. The timeline may grow while the pieces are written. */
-export function prepareExport(timeline: Timeline, { format, filter = {}, ...context }: ExportRequest): PreparedExport {
-  const { write, kinds, heartbeats = false, isHistory = false, hasOneKey = false, isReport = false } = formatOf(format);
+export function prepareExport(timeline: Timeline, request: ExportRequest): PreparedExport {
+  const { format, filter = {}, withOwnTimes, ...context } = request;
+  const { kinds, heartbeats = false, isHistory = false, isState = false } = formatOf(format);
   const { toUs } = filter;
   const excerpt = excerptOf(
     timeline,
@@ -230,7 +244,16 @@ export function prepareExport(timeline: Timeline, { format, filter = {}, ...cont
       ? { toUs, kinds: ['client'] }
       : { ...filter, kinds: filter.kinds ?? kinds, heartbeats: filter.heartbeats ?? heartbeats },
     context,
+    withOwnTimes,
   );
+  const chosen = chooseEvents(excerpt, format, filter.key);
+  if ('error' in chosen) return chosen;
+  // A state includes the effects of dropped events.
+  return { ...chosen, missingUntilUs: isState ? undefined : excerpt.missingUntilUs };
+}
+
+function chooseEvents(excerpt: Excerpt, format: FormatName, wantedKey?: string): ChosenExport | Refusal {
+  const { write, hasOneKey = false, isReport = false } = formatOf(format);
   if (formatOf(format).hasOneNode === true) return prepareNodeFile(excerpt, formatOf(format));
   if (!hasOneKey) {
     const losesFailure = excerpt.provenance.examFailure !== undefined && format !== 'ndjson' && !isReport;
@@ -241,13 +264,13 @@ export function prepareExport(timeline: Timeline, { format, filter = {}, ...cont
         : undefined;
     return { pieces: writePieces(excerpt, write), ...(remark !== undefined && { remark }) };
   }
-  const choice = chooseRegisterKey(excerpt.events, filter.key);
+  const choice = chooseRegisterKey(excerpt.events, wantedKey);
   if ('error' in choice) return choice;
   const { key, remark } = choice;
   return { pieces: writePieces({ ...excerpt, filter: { ...excerpt.filter, key } }, write), remark };
 }
 
-function prepareNodeFile(excerpt: Excerpt, { write, isState }: ExportFormat): PreparedExport {
+function prepareNodeFile(excerpt: Excerpt, { write, isState }: ExportFormat): ChosenExport | Refusal {
   const choice = chooseNode(excerpt);
   if ('error' in choice) return choice;
   const { node } = choice;
@@ -315,7 +338,10 @@ function* writeMermaid(excerpt: Excerpt, pieces: Iterable<readonly Row[]>): Gene
       ? undefined
       : `  ${place}${arrow}${to}: ${escapeMermaid(summarizeMessage(event.message, actor, event.to))}\n`;
   };
-  const head = `sequenceDiagram\n${actors.map((actor) => `  participant ${names.get(actor)} as ${escapeMermaid(actor)}\n`).join('')}`;
+  const participants = actors.map((actor) => `  participant ${names.get(actor)} as ${escapeMermaid(actor)}\n`);
+  const missing = describeMissingTime(excerpt);
+  const note = missing === undefined || actors.length === 0 ? '' : `  Note over ${everybody}: ${missing}\n`;
+  const head = `sequenceDiagram\n${participants.join('')}${note}`;
   yield head;
   let room = MAX_MERMAID_CHARACTERS - NOTE_CHARACTERS - head.length;
   let omitted = 0;

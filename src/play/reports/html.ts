@@ -5,6 +5,7 @@ import { hueOf, type TermHues } from '../../core/timeline/view/term-hues.ts';
 import { EventLists } from '../../core/timeline/export/event-list.ts';
 import { EventTables, openBody } from '../../core/timeline/export/event-table.ts';
 import type { Excerpt, Row } from '../../core/timeline/export/excerpt.ts';
+import { HiddenTexts } from '../../core/timeline/export/hidden-texts.ts';
 import { findFinalLogs, type LogRow } from './final-logs.ts';
 import { drawDiagram } from './html-diagram.ts';
 import { movesStyle, reportStyle } from './html-style.ts';
@@ -51,16 +52,17 @@ export function* writeHtmlReport(
     const open = episodes[opened - 1];
     return open === undefined ? '' : `${tables.close()}${open.events > 0 ? '</details>' : ''}</article>\n`;
   };
+  const texts = excerpt.provenance.origin === 'real' ? new HiddenTexts() : undefined;
   for (const rows of pieces) {
     let piece = '';
-    for (const { index, event, before, after, isExported } of rows) {
-      if (isExported) {
-        piece += advanceTo(index) + tables.add(index, (event.atUs / 1_000).toFixed(3), event, before, after);
-      }
+    for (const row of rows.filter(({ isExported }) => isExported)) {
+      const { index, event, before, after } = row;
+      piece += advanceTo(index) + tables.add(index, (event.atUs / 1_000).toFixed(3), event, before, after);
+      texts?.noteListed(row);
     }
     yield piece;
   }
-  const embedded = yield* embedTimeline(excerpt);
+  const embedded = texts && (yield* embedTimeline(excerpt, texts));
   if (embedded !== undefined) onRemark(embedded.remark);
   const notes = [
     ...report.notes,

@@ -25,3 +25,12 @@ export function createPause(
     untilMs = resumedMs + Math.min(MAX_SLICE_MS, Math.max(MIN_SLICE_MS, SLICE_PER_PAUSE * (resumedMs - pausedMs)));
   };
 }
+
+export async function finishInSlices<Result>(steps: Generator<unknown, Result, void>): Promise<Result> {
+  const pause = createPause();
+  for (;;) {
+    const step = steps.next();
+    if (step.done === true) return step.value;
+    await pause();
+  }
+}

@@ -1,5 +1,7 @@
 // @vitest-environment happy-dom
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { decodeLink } from '../../../src/play/control/run/run-link.ts';
+import { startOfFileName } from '../../../src/ui/features/share/file-name.ts';
 import { ShareDialog } from '../../../src/ui/features/share/share-dialog.tsx';
 import { act } from '../act.ts';
 import { withKey } from '../with-key.ts';
@@ -30,4 +32,53 @@ it('all formats end at the moment when the dialog opened, although the cluster r
   const run = await readPreview(/whitewater-run/);
   expect(run).toContain(`"untilUs": ${untilUs},`);
   expect(run).not.toContain('kill');
+});
+
+it('a run that is still replaying is shared whole, as a link to the moment shown and as a file', async () => {
+  const screen = await withKey(<ShareDialog />);
+  await screen.playTo(3_000);
+  await act(() => screen.control.kill('n1'));
+  await screen.playTo(5_000);
+  const whole = await screen.control.run();
+  await act(() => screen.control.load(whole));
+  await screen.playTo(100);
+  await act(async () => screen.playground.actions.show('export'));
+
+  const field = () =>
+    document.querySelector<HTMLInputElement>('[aria-label="Link to this moment"]')?.value || undefined;
+  const linked = await decodeLink(new URL(await screen.until(field)).hash);
+  expect(linked).toMatchObject({ run: JSON.parse(JSON.stringify(whole)) as object, moment: { atUs: 100_000 } });
+  await screen.press(findButton('Run file'), 'Enter');
+  await screen.until(() => document.body.textContent.includes(`${whole.actions.length} actions`) || undefined);
+});
+
+it('another format keeps the chosen time, and the CSV file begins with a byte order mark', async () => {
+  const screen = await withKey(<ShareDialog />);
+  await screen.playTo(3_000);
+  await act(() => screen.control.kill('n1'));
+  await screen.playTo(3_100);
+  await act(async () => screen.playground.actions.show('export-events'));
+  const from = await screen.until(() => document.querySelector<HTMLInputElement>('input[name=from]') ?? undefined);
+  await act(async () => {
+    from.value = '3000';
+    from.dispatchEvent(new Event('input', { bubbles: true }));
+  });
+  await screen.click(findButton('CSV and traces'));
+  await screen.click(findButton('Table'));
+
+  const createAddress = vi.spyOn(URL, 'createObjectURL').mockReturnValue('#file');
+  onTestFinished(() => createAddress.mockRestore());
+  await screen.until(() => findButton('Save timeline')?.getAttribute('aria-disabled') === 'false' || undefined);
+  await screen.click(findButton('Save timeline'));
+  const file = (await screen.until(() => createAddress.mock.calls[0]?.[0])) as Blob;
+  const bytes = Buffer.from(await file.arrayBuffer());
+  expect(bytes.toString()).toMatch(/^\uFEFFindex,time_us.*\r\n\d+,3000000,/);
+  expect(document.querySelector<HTMLInputElement>('input[name=from]')?.value).toBe('3000');
+});
+
+it('the files of a real cluster are named by the local time, because it has no seed', async () => {
+  const { clock } = (await withKey(<ShareDialog />)).playground.store.getState();
+  const real = { ...clock, file: { origin: 'real' } } as typeof clock;
+  expect(startOfFileName({ seed: 0, clock: real }, new Date(2027, 0, 5, 9, 7))).toBe('whitewater-2027-01-05-0907');
+  expect(startOfFileName({ seed: 7, clock })).toBe('whitewater-7');
 });

@@ -398,8 +398,10 @@ function checkRecording(recording: Recording, options: OutputOptions, terminal: 
   const lines = counts.map(([name, count]) => `  ${invariantCatalog[name].title}: ${pluralize(count, 'check')}\n`);
   const checked =
     lines.length === 0 ? 'None of its events is relevant to an invariant.\n' : `Checked:\n${lines.join('')}`;
-  const text = `No violation. This is ${format} with ${pluralize(events, 'event')}.\n${crash}${checked}`;
-  report({ valid: true, ...extent }, text);
+  const isPartOfRun = isPartial && recording.origin !== 'program';
+  const part = isPartOfRun ? 'The file lacks events of its run, so this verdict covers only a part of that run.\n' : '';
+  const text = `No violation. This is ${format} with ${pluralize(events, 'event')}.\n${part}${crash}${checked}`;
+  report({ valid: true, ...extent, ...(isPartOfRun && { isPartial }) }, text);
   return EXIT.ok;
 }
 

@@ -12,13 +12,14 @@ import {
   reportError,
   type Terminal,
 } from '../../terminal/terminal.ts';
-import { listed, pluralize } from '../../../core/base/text.ts';
+import { finishSteps } from '../../../core/base/steps.ts';
+import { countOf, listed, pluralize } from '../../../core/base/text.ts';
 import { writeOutput } from '../../files/output-files.ts';
 import { checkTimeline } from '../../../core/check/check-timeline.ts';
 import { encodeLink } from '../../../play/control/run/run-link.ts';
 import type { Run } from '../../../core/timeline/run/run.ts';
 import { DEFAULT_PAGE_PORT } from '../../page/page-errors.ts';
-import { describeEmptyRange, findAbsentActors } from './export-selection.ts';
+import { describeEmptyRange, describeLongRange, findAbsentActors } from './export-selection.ts';
 import { helpText } from '../../help/help-text.ts';
 import { splitList } from '../../terminal/shell-words.ts';
 import { expandNodeNumber } from '../../option-parsers.ts';
@@ -27,7 +28,7 @@ import { explainRefusal } from '../../files/right-command.ts';
 import { recoverRecords } from '../../../core/sim/recover-records.ts';
 import { huesByNumber } from '../../../core/timeline/view/term-hues.ts';
 
-/** The most events that an export can hold. Of longer runs, these are the last ones up to --to. */
+/** The most events of the chosen time, with heartbeats. */
 const MAX_EXPORTED_EVENTS = 1_000_000;
 
 interface ExportFlags extends OutputOptions, ReadOptions {
@@ -55,7 +56,7 @@ md is short for markdown. An output that ends in .html, .md, .csv, .mmd, .ndjson
 Kinds of events:
 ${eventKinds.map(({ id, meaning }) => `  ${id.padEnd(13)}${meaning}`).join('\n')}
 
-A run is played again, so its export is complete. Times are virtual milliseconds since the start.`;
+A run is played again. An export covers at most ${countOf(MAX_EXPORTED_EVENTS)} events, heartbeats included, so choose the parts of a longer run with --from and --to. Times are virtual milliseconds since the start.`;
 
 /** `whitewater export FILE --format NAME`: writes a run or a trace as a report, or for other tools. */
 export const addExportCommand: AddCommand = (program, terminal, exit) => {
@@ -121,7 +122,7 @@ async function exportFile(file: string, flags: ExportFlags, terminal: Terminal):
   // A report explains the run as the page does, so it needs the records of the turns.
   const recording =
     isReport && read.type === 'trace'
-      ? { ...read.trace, events: [finish(recoverRecords(read.trace))] }
+      ? { ...read.trace, events: [finishSteps(recoverRecords(read.trace))] }
       : recordingOf(read, terminal, isReport);
   if (recording.remark !== undefined) terminal.note(`Note: ${recording.remark}\n`);
   const names = Object.entries(recording.names).map(([node, name]) => `${node} is ${name}`);
@@ -151,12 +152,15 @@ async function exportFile(file: string, flags: ExportFlags, terminal: Terminal):
     provenance: recording,
     untilUs: run?.untilUs,
     ...(isReport && {
-      checked: finish(checkTimeline(timeline, { file: recording })),
+      checked: finishSteps(checkTimeline(timeline, { file: recording })),
       run,
       link: run && (await linkTo(run, flags, terminal)),
     }),
   });
   if ('error' in prepared) return fail(prepared.error);
+  if (prepared.missingUntilUs !== undefined) {
+    return fail(describeLongRange(format, prepared.missingUntilUs, MAX_EXPORTED_EVENTS));
+  }
   if (prepared.remark !== undefined) terminal.note(`Note: ${prepared.remark}\n`);
   let events = 0;
   let bytes = 0;
@@ -187,13 +191,6 @@ async function exportFile(file: string, flags: ExportFlags, terminal: Terminal):
     );
   }
   return EXIT.ok;
-}
-
-function finish<Result>(steps: Generator<undefined, Result, void>): Result {
-  for (;;) {
-    const step = steps.next();
-    if (step.done === true) return step.value;
-  }
 }
 
 async function linkTo(run: Run, { playground }: ExportFlags, terminal: Terminal): Promise<string | undefined> {

@@ -1,5 +1,6 @@
-import { listed } from '../../../core/base/text.ts';
+import { countOf, listed } from '../../../core/base/text.ts';
 import type { ExportFilter } from '../../../core/timeline/export/excerpt.ts';
+import { type FormatName, formatOf } from '../../../play/reports/formats.ts';
 
 // An export of nothing looks like a run in which nothing went wrong, so options that select nothing are refused.
 
@@ -17,6 +18,16 @@ export function describeEmptyRange(
     ...(toUs === undefined ? [] : [`--to ${toUs / 1_000}`]),
   ];
   return `${flags.join(' ')} selects no time of the run, which lasts from 0 to ${endUs / 1_000} ms.`;
+}
+
+/** For a time with more than `maxEvents`, of which only those after `missingUntilUs` fit. */
+export function describeLongRange(format: FormatName, missingUntilUs: number, maxEvents: number): string {
+  const problem = `The chosen time has more than ${countOf(maxEvents)} events, heartbeats included.`;
+  if (formatOf(format).isHistory === true) {
+    return `${problem} A history begins with its run, so --from does not shorten it: choose an earlier end with --to.`;
+  }
+  const fromMs = Math.floor(missingUntilUs / 1_000) + 1;
+  return `${problem} Export it in parts with --from and --to. The last part that fits begins at --from ${fromMs}.`;
 }
 
 /** Names the chosen nodes and clients that are not among those of the run. */

@@ -1,7 +1,15 @@
 import type { ActorId } from '../events/event.ts';
 import { describeOperation, describeRequestOutcome } from '../describe/describe-message.ts';
 import type { View } from '../view/view.ts';
-import { describeRow, type Excerpt, findCopies, isActorExported, receivedMessages, type Row } from './excerpt.ts';
+import {
+  describeMissingTime,
+  describeRow,
+  type Excerpt,
+  findCopies,
+  isActorExported,
+  receivedMessages,
+  type Row,
+} from './excerpt.ts';
 
 /** The threads of each process. A client has further ones, because its requests overlap. */
 const STATE = 1;
@@ -16,7 +24,8 @@ const REQUESTS = 4;
 export function* writeChromeTrace(excerpt: Excerpt, pieces: Iterable<readonly Row[]>): Generator<string, void, void> {
   const { seed, events } = excerpt;
   const writer = new TraceWriter(excerpt);
-  yield `{"displayTimeUnit":"ms","otherData":{"program":"Whitewater","seed":${seed}},"traceEvents":[\n`;
+  const otherData = { program: 'Whitewater', seed, remark: describeMissingTime(excerpt) };
+  yield `{"displayTimeUnit":"ms","otherData":${JSON.stringify(otherData)},"traceEvents":[\n`;
   for (const rows of pieces) {
     for (const row of rows) writer.add(row);
     yield writer.take();

@@ -1,3 +1,5 @@
+import { finishSteps } from '../../base/steps.ts';
+import { secondsOf } from '../../base/text.ts';
 import { isClientActor } from '../run/client-actor.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { describe, type EventDescription, type EventKind, kindOf } from '../describe/describe.ts';
@@ -74,6 +76,8 @@ export interface Excerpt extends ExportContext {
   readonly violations: readonly ViolationMark[];
   /** How many events of the run, the oldest, the timeline had dropped. */
   readonly dropped: number;
+  /** Set if the chosen time begins among those. The excerpt then lacks the time up to this moment. */
+  readonly missingUntilUs: number | undefined;
   /** The view before the first event. */
   readonly before: View;
   /** The view after the last event. */
@@ -87,8 +91,13 @@ export interface Excerpt extends ExportContext {
   readonly filter: ExportFilter;
 }
 
-export function excerptOf(shown: Timeline, filter: ExportFilter, context: ExportContext): Excerpt {
-  const timeline = restoreOwnTimes(shown);
+/** `timeline` is the result of {@link restoreOwnTimes}. */
+export function excerptOf(
+  shown: Timeline,
+  filter: ExportFilter,
+  context: ExportContext,
+  timeline = finishSteps(restoreOwnTimes(shown)),
+): Excerpt {
   const { view } = timeline;
   const { outline } = shown.dropped > 0 ? shown : timeline;
   const follow = (violation: ViolationMark): ViolationMark => {
@@ -100,6 +109,7 @@ export function excerptOf(shown: Timeline, filter: ExportFilter, context: Export
   const firstIndex = firstIndexFrom(timeline, filter.fromUs ?? -Infinity);
   const events = timeline.slice(firstIndex, timeline.indexAt(filter.toUs ?? Infinity) + 1);
   const before = timeline.viewAfter(firstIndex - 1);
+  const droppedUs = timeline.viewAfter(timeline.first - 1).atUs;
   const endUs = Math.max(view.atUs, context.untilUs ?? 0);
   const fromUs = Math.max(before.atUs, Math.min(filter.fromUs ?? 0, endUs));
   const toUs = Math.max(fromUs, Math.min(filter.toUs ?? Infinity, endUs));
@@ -122,6 +132,7 @@ export function excerptOf(shown: Timeline, filter: ExportFilter, context: Export
       .sort((one, other) => one.index - other.index),
     firstIndex,
     dropped: timeline.dropped,
+    missingUntilUs: timeline.dropped > 0 && (filter.fromUs ?? 0) <= droppedUs ? droppedUs : undefined,
     before,
     after: timeline.viewAfter(firstIndex + events.length - 1),
     termHues: view.termHues,
@@ -131,6 +142,12 @@ export function excerptOf(shown: Timeline, filter: ExportFilter, context: Export
     ),
     filter,
   };
+}
+
+/** A sentence for each place that has room for one. Undefined if the excerpt has all of the chosen time. */
+export function describeMissingTime({ missingUntilUs }: Pick<Excerpt, 'missingUntilUs'>): string | undefined {
+  if (missingUntilUs === undefined) return undefined;
+  return `The first ${secondsOf(missingUntilUs)} s are missing, because the timeline keeps only its latest events.`;
 }
 
 function firstIndexFrom(timeline: Timeline, fromUs: number): number {

@@ -43,11 +43,20 @@ export interface TimelineHeader {
 
 /** A header, then one event per line. */
 export function* writeNdjson(excerpt: Excerpt, pieces: Iterable<readonly Row[]>): Generator<string, void, void> {
+  yield `${JSON.stringify(headerOf(excerpt))}\n`;
+  for (const rows of pieces) yield rows.map(({ event, isExported }) => (isExported ? lineOf(event) : '')).join('');
+}
+
+export function lineOf(event: TimelineEvent): string {
+  return `${JSON.stringify(withoutRecord(event))}\n`;
+}
+
+export function headerOf(excerpt: Excerpt): TimelineHeader {
   const { seed, config, firstIndex, dropped, filter, before, events, termHues } = excerpt;
   const { origin, invariants, isPartial = false, examFailure, deviceNames } = excerpt.provenance;
   const hasFailure = examFailure !== undefined && (events.at(-1)?.atUs ?? -1) >= examFailure.atUs;
   const omits = filter.actors !== undefined || filter.kinds !== undefined ? 'events' : 'heartbeats';
-  const header: TimelineHeader = {
+  return {
     format: 'whitewater-timeline',
     version: TIMELINE_VERSION,
     seed,
@@ -63,10 +72,6 @@ export function* writeNdjson(excerpt: Excerpt, pieces: Iterable<readonly Row[]>)
     ...((omits === 'events' || filter.heartbeats !== true) && { omits }),
     ...((omits === 'events' || firstIndex > 0) && { termHues: [...termHues.byTerm] }),
   };
-  yield `${JSON.stringify(header)}\n`;
-  for (const rows of pieces) {
-    yield rows.map(({ event, isExported }) => (isExported ? `${JSON.stringify(withoutRecord(event))}\n` : '')).join('');
-  }
 }
 
 /**

@@ -137,6 +137,12 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     return this.#session.run;
   }
 
+  async wholeRun(): Promise<Run> {
+    const run = await this.run();
+    const { actions, untilUs } = this.#session.moment.recording;
+    return { ...run, untilUs, actions: actions.map(({ atUs, action }) => ({ atUs, action })) };
+  }
+
   #requireRun(): void {
     if (this.#restoreFailure !== undefined) throw new ClusterError(this.#restoreFailure.message);
   }

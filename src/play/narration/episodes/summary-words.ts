@@ -84,10 +84,20 @@ function titlesOf(
   const story = [...faults, ...(excerpt.provenance.origin === 'real' ? nameElections(chronicle) : [])];
   if (story.length === 0) story.push(nameCalm(chronicle, excerpt));
   if (excerpt.provenance.origin === 'real' && hasLostMajority(chronicle)) story.push('the majority was lost');
+  // The first clause says for which time all of them hold.
+  const sinceUs = findLateStartUs(excerpt);
+  if (sinceUs !== undefined) story[0] = `from ${reportMoment(sinceUs)} on, ${story[0]}`;
   return {
     title: joinClauses(result === undefined ? story : [...story, result]),
     verdictFirstTitle: result === undefined ? joinClauses(story) : `${capitalize(result)}. ${joinClauses(story)}.`,
   };
+}
+
+/** The start of a report that lacks earlier events of its run, although the person has not chosen that start. */
+function findLateStartUs({ missingUntilUs, provenance, firstIndex, events }: Excerpt): number | undefined {
+  const firstUs = events[0]?.atUs ?? 0;
+  const isPartOfRun = provenance.isPartial === true && provenance.origin !== 'program' && firstIndex === 0;
+  return missingUntilUs ?? (isPartOfRun && firstUs > 0 ? firstUs : undefined);
 }
 
 function joinClauses([...clauses]: readonly string[]): string {

@@ -16,6 +16,7 @@ import { openPlace, type PlaceId } from '../../state/places.ts';
 import { presentingStore, setPresenting } from '../../state/presenting.ts';
 import { copyLink } from '../../state/runs/copy-link.ts';
 import { openSample, sampleTraces, saveRun } from '../../state/runs/files.ts';
+import { readSharedRun } from '../../state/runs/shared-run.ts';
 import { returnToOwnCluster } from '../../state/runs/own-cluster.ts';
 import { recallTypedNames } from '../../state/runs/typed-run-memory.ts';
 import { canShowMap, chooseStageView } from '../../state/stage-view.ts';
@@ -286,7 +287,7 @@ export function paletteItems(playground: Playground): readonly PaletteItem[] {
     {
       label: 'Save run',
       group: 'Run',
-      run: ({ store, actions }) => actions.attempt(() => saveRun(store.getState().control)),
+      run: ({ store, actions }) => actions.attempt(() => saveRun(readSharedRun(store.getState()))),
       reason: noRun,
     },
     {

@@ -10,6 +10,7 @@ import { findAnimatedStretch } from './default-stretches.ts';
 import { createDrawer, type Stretch } from './draw-picture.tsx';
 import { NO_STRETCH, StretchFields, ThemeOption } from './picture-options.tsx';
 import { PicturePreview, usePicture } from './picture-preview.tsx';
+import { startOfFileName } from './file-name.ts';
 import { SectionForm, type SectionProps } from './section.tsx';
 import { secondsOf } from '../../../core/base/text.ts';
 import { spacingOf } from '../../../core/timeline/view/spacing.ts';
@@ -28,7 +29,7 @@ const MARGIN_US = 80_000;
 
 export function AnimationSection({ playground }: SectionProps) {
   const context = use(PlaygroundContext);
-  const { seed, shownUs, clock } = playground;
+  const { shownUs, clock } = playground;
   // Each offer replaces the fields, with what a person has typed into them.
   const [{ initial, offers }, setOffer] = useState(() => ({
     initial: findAnimatedStretch(playground, OFFERED_US),
@@ -49,7 +50,7 @@ export function AnimationSection({ playground }: SectionProps) {
     if (context === undefined) throw new Error('The animation needs a PlaygroundContext above it.');
     cancellation.current = new AbortController();
     const { signal } = cancellation.current;
-    const name = `whitewater-${seed}-ring-${secondsOf(shownUs)}s.gif`;
+    const name = `${startOfFileName(playground)}-ring-${secondsOf(shownUs)}s.gif`;
     const { animateRing } = await import('./animate.ts');
     const drawer = await createDrawer(context, theme);
     try {

@@ -42,7 +42,7 @@ export function EventFilter({ format, nodes, filter, onChange }: EventFilterProp
     const [fromUs, toUs] = ['from', 'to'].map(numbersOf(form)).map((ms) => (ms === undefined ? undefined : ms * 1_000));
     onChange({ ...filter, fromUs, toUs });
   };
-  const time = { initial: undefined, min: 0, max: MAX_TIME_MS };
+  const time = (us: number | undefined) => ({ initial: us && us / 1_000, min: 0, max: MAX_TIME_MS });
   const allKinds = eventKinds.map(({ id }) => id);
   return (
     <>
@@ -83,8 +83,8 @@ export function EventFilter({ format, nodes, filter, onChange }: EventFilterProp
       </div>
       <div ref={choices} className="event-choice" hidden={!isOpen}>
         <div className="export-option" onInput={readTimes}>
-          {!hasOnlyEnd && <NumberField name="from" label="From (ms)" placeholder="start" {...time} />}
-          <NumberField name="to" label="To (ms)" placeholder="end" {...time} />
+          {!hasOnlyEnd && <NumberField name="from" label="From (ms)" placeholder="start" {...time(filter.fromUs)} />}
+          <NumberField name="to" label="To (ms)" placeholder="end" {...time(filter.toUs)} />
         </div>
         {!hasOnlyEnd && (
           <>

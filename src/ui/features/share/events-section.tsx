@@ -14,6 +14,8 @@ import { TOO_LONG } from '../../state/runs/copy-link.ts';
 import { Button } from '../../widgets/button.tsx';
 import { download } from '../../widgets/download.ts';
 import { EventFilter } from './event-filter.tsx';
+import { startOfFileName } from './file-name.ts';
+import { readRunAtOpening } from './opening-moment.ts';
 import { SectionForm, type SectionProps } from './section.tsx';
 import { PREVIEW_LENGTH, TextPreview } from './text-preview.tsx';
 import { type ExportOptions, useExport } from './use-export.ts';
@@ -24,30 +26,35 @@ const mainFormats: readonly FormatName[] = ['html', 'markdown', 'ndjson'];
 const allFormats = [...new Set([...mainFormats, ...clusterFormatNames])];
 const nodeFormats = formatNames.filter((name) => !allFormats.includes(name));
 
+/** Without it, Excel on Windows takes a CSV file for Windows-1252. The command writes none, because programs read its output. */
+const BYTE_ORDER_MARK = new Uint8Array([0xef, 0xbb, 0xbf]);
+
 /** Exports chosen events of the timeline, for people or for other tools. */
 export function EventsSection({ playground }: SectionProps) {
   const [options, setOptions] = useState<ExportOptions>({ format: 'html', filter: {} });
   const [showsAll, setShowsAll] = useState(false);
   const { format, filter } = options;
   const { extension, mediaType, hint, slowFrom = Infinity, isReport = false, hasOneNode = false } = formatOf(format);
-  const linked = useLink(playground);
-  const { events, bytes, start, pieces, remark, problem } = useExport(playground, options, linked);
+  const linked = useLink(playground, readRunAtOpening);
+  const { events, bytes, start, pieces, remarks = [], problem } = useExport(playground, options, linked);
   const { nodes } = playground.view.world;
   const offered = hasOneNode ? nodeFormats : showsAll ? allFormats : mainFormats;
-  const name = `whitewater-${playground.seed}${hasOneNode ? `-${filter.node ?? nodes[0]}` : ''}.${extension}`;
   const isReading = pieces === undefined && bytes === 0;
   const size = isReading
     ? 'Reading the events…'
     : `${describeSize(format, events, bytes)}${pieces === undefined ? ' so far…' : '.'}`;
   const warning = events > slowFrom ? ' The tool can take very long to open that many. Choose a shorter time.' : '';
   const lacksLink = isReport && linked.problem === TOO_LONG;
-  const note = remark ?? (lacksLink ? 'The run is too long for a link, so the report has none.' : undefined);
+  const notes = [...remarks, ...(lacksLink ? ['The run is too long for a link, so the report has none.'] : [])];
   const save = async (file: readonly Blob[]): Promise<string> => {
-    download(name, mediaType, file);
+    const name = `${startOfFileName(playground)}${hasOneNode ? `-${filter.node ?? nodes[0]}` : ''}.${extension}`;
+    download(name, mediaType, format === 'csv' ? [BYTE_ORDER_MARK, ...file] : file);
     return `Saved as ${name}.`;
   };
-  const choose = (next: FormatName): void =>
-    setOptions({ format: next, filter: formatOf(next).hasOneNode === true ? { node: filter.node } : {} });
+  const choose = (next: FormatName): void => {
+    const { fromUs, toUs, node } = filter;
+    setOptions({ format: next, filter: { fromUs, toUs, ...(formatOf(next).hasOneNode === true && { node }) } });
+  };
   const showAll = ({ currentTarget }: MouseEvent<HTMLElement>): void => {
     // The button leaves, so the focus moves to the chosen format.
     currentTarget.parentElement?.focus();
@@ -59,7 +66,7 @@ export function EventsSection({ playground }: SectionProps) {
       icon={Download}
       perform={pieces && (() => save(pieces))}
       subject={options}
-      remark={problem ?? (note === undefined ? size + warning : `${size} ${note}`)}
+      remark={problem ?? [size + warning, ...notes].join(' ')}
     >
       <RadioGroup.Root
         className="export-formats"
@@ -92,7 +99,6 @@ export function EventsSection({ playground }: SectionProps) {
         <TextPreview text={start.slice(0, PREVIEW_LENGTH)} />
       )}
       <EventFilter
-        key={format}
         format={format}
         nodes={nodes}
         filter={filter}

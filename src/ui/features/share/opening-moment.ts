@@ -2,6 +2,7 @@ import { useEffect, useState } from 'react';
 import type { Run } from '../../../core/timeline/run/run.ts';
 import { type ClockStatus, MAX_DOUBT_US } from '../../../play/control/clock-status.ts';
 import { usePlaygroundStore } from '../../state/hooks.ts';
+import { readSharedRun } from '../../state/runs/shared-run.ts';
 import type { Playground } from '../../state/store.ts';
 
 // The cluster runs on behind the dialog, and its timeline grows in place. So every format is cut off at the clock of the opening.
@@ -61,8 +62,17 @@ function isLive({ real, playing, speed }: ClockStatus): boolean {
 
 /** Returns the run up to the clock of that playground. */
 export async function readRunAtOpening({ control, clock }: Pick<Playground, 'control' | 'clock'>): Promise<Run> {
-  const run = await control.run();
-  const untilUs = clock.nowUs;
+  return endAt(await control.run(), clock.nowUs);
+}
+
+/** The same, but a replay that was in progress is whole. */
+export async function readSharedRunAtOpening(playground: Playground): Promise<Run> {
+  const { clock, challenge } = playground;
+  const replayEndUs = challenge === undefined ? (clock.replay?.untilUs ?? 0) : 0;
+  return endAt(await readSharedRun(playground), Math.max(clock.nowUs, replayEndUs));
+}
+
+function endAt(run: Run, untilUs: number): Run {
   if (run.untilUs <= untilUs) return run;
   return { ...run, untilUs, actions: run.actions.filter(({ atUs }) => atUs <= untilUs) };
 }

@@ -7,6 +7,7 @@ import { findDiagramStretch, findWholeStretch } from './default-stretches.ts';
 import type { Stretch, Subject } from './draw-picture.tsx';
 import { NO_STRETCH, StretchFields, ThemeOption } from './picture-options.tsx';
 import { PicturePreview, usePicture } from './picture-preview.tsx';
+import { startOfFileName } from './file-name.ts';
 import { SectionForm, type SectionProps } from './section.tsx';
 import { secondsOf } from '../../../core/base/text.ts';
 
@@ -32,7 +33,7 @@ type Range = (typeof ranges)[number]['value'];
 const remarks = { png: 'Sharp on slides and in chats.', svg: 'For print and drawing programs.' };
 
 export function PictureSection({ playground }: SectionProps) {
-  const { seed, shownUs, clock } = playground;
+  const { shownUs, clock } = playground;
   const [offers] = useState(() => ({ whole: findWholeStretch(playground), shown: findDiagramStretch(playground) }));
   const [range, setRange] = useState<Range>('whole');
   // The fields begin with the range that was chosen before them.
@@ -45,7 +46,7 @@ export function PictureSection({ playground }: SectionProps) {
   const [stretch, setStretch] = useState<Stretch | undefined>(initial);
   const drawn = usePicture(playground, subject, theme, stretch ?? initial);
   const { picture } = drawn;
-  const name = `whitewater-${seed}-${subject}-${secondsOf(shownUs)}s.${format}`;
+  const name = `${startOfFileName(playground)}-${subject}-${secondsOf(shownUs)}s.${format}`;
   const save = async (saved: Picture): Promise<string> => {
     await savePicture(name, format, saved);
     return `Saved as ${name}.`;

@@ -3,7 +3,7 @@ import { useEffect, useState } from 'react';
 import { hasRun } from '../../../play/control/clock-status.ts';
 import { formatRun } from '../../../core/timeline/input/run-file.ts';
 import { saveRun } from '../../state/runs/files.ts';
-import { readRunAtOpening } from './opening-moment.ts';
+import { readSharedRunAtOpening } from './opening-moment.ts';
 import { describeNoRun, SectionForm, type SectionProps } from './section.tsx';
 import { PREVIEW_LENGTH, TextPreview } from './text-preview.tsx';
 import { byteCount, pluralize } from '../../../core/base/text.ts';
@@ -14,7 +14,7 @@ export function RunSection({ playground }: SectionProps) {
   const [{ start, remark }, setPreview] = useState({ start: '', remark: '' });
   useEffect(() => {
     if (!canSave) return;
-    readRunAtOpening(playground).then(
+    readSharedRunAtOpening(playground).then(
       (run) => {
         const text = formatRun(run);
         const size = `${pluralize(run.actions.length, 'action')}, ${byteCount(new Blob([text]).size)}`;
@@ -23,7 +23,7 @@ export function RunSection({ playground }: SectionProps) {
       (error: unknown) => setPreview({ start: '', remark: errorMessage(error) }),
     );
   }, [playground, canSave]);
-  const save = async (): Promise<string> => `Saved as ${await saveRun({ run: () => readRunAtOpening(playground) })}.`;
+  const save = async (): Promise<string> => `Saved as ${await saveRun(readSharedRunAtOpening(playground))}.`;
   return (
     <SectionForm action="Save run" icon={Download} perform={canSave ? save : undefined} subject={start} remark={remark}>
       {canSave ? (

@@ -2,7 +2,8 @@ import { useEffect, useEffectEvent, useState } from 'react';
 import { checkTimeline } from '../../../core/check/check-timeline.ts';
 import { provenanceOf } from '../../../core/check/run-checker.ts';
 import { hasRun } from '../../../play/control/clock-status.ts';
-import type { ExportFilter } from '../../../core/timeline/export/excerpt.ts';
+import { describeMissingTime, type ExportFilter } from '../../../core/timeline/export/excerpt.ts';
+import { restoreOwnTimes } from '../../../core/timeline/export/own-times.ts';
 import { type FormatName, formatOf, prepareExport } from '../../../play/reports/formats.ts';
 import { addressOfLink } from '../../state/runs/copy-link.ts';
 import type { Playground } from '../../state/store.ts';
@@ -25,7 +26,7 @@ interface Written {
   /** The whole file, when it is complete. */
   readonly pieces?: readonly Blob[];
   /** What the file leaves out or changes. */
-  readonly remark?: string | undefined;
+  readonly remarks?: readonly string[];
   readonly problem?: string;
 }
 
@@ -58,27 +59,31 @@ export function useExport(
         await pauseIfDue();
         return isWanted;
       };
+      /** Resolves to undefined if the export is no longer wanted. */
+      const finish = async <Result>(steps: Generator<unknown, Result, void>): Promise<Result | undefined> => {
+        for (let step = steps.next(); await pause(); step = steps.next()) if (step.done === true) return step.value;
+        return undefined;
+      };
       const unpacked = [];
       for (const part of timeline.unpack()) {
         unpacked.push(part);
         if (!(await pause())) return;
       }
       const status = readClock();
-      const checks = isReport ? checkTimeline(timeline, status) : undefined;
-      let step = checks?.next();
-      for (; step?.done === false; step = checks?.next()) if (!(await pause())) return;
+      const checked = isReport ? await finish(checkTimeline(timeline, status)) : undefined;
+      const withOwnTimes = await finish(restoreOwnTimes(timeline));
       const run = isReport && hasRun(status) ? await readRunAtOpening({ control, clock: status }) : undefined;
-      if (!isWanted) return;
+      if (!isWanted || withOwnTimes === undefined) return;
       const context = {
         seed,
         provenance: provenanceOf(status),
         untilUs: status.nowUs,
-        checked: step?.value,
+        checked,
         link,
         run,
       };
       const filter = { ...options.filter, toUs: Math.min(options.filter.toUs ?? Infinity, status.nowUs) };
-      const prepared = prepareExport(timeline, { ...options, filter, ...context });
+      const prepared = prepareExport(timeline, { ...options, filter, withOwnTimes, ...context });
       unpacked.length = 0;
       if ('error' in prepared) {
         publish({ ...nothing, problem: prepared.error });
@@ -102,7 +107,8 @@ export function useExport(
         if (!(await pause())) return;
       }
       store();
-      publish({ events, bytes, start, pieces, remark });
+      const remarks = [describeMissingTime(prepared), remark].filter((one) => one !== undefined);
+      publish({ events, bytes, start, pieces, remarks });
     };
     write().catch((error: unknown) => publish({ ...nothing, problem: errorMessage(error) }));
     return () => {

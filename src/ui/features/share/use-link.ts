@@ -3,7 +3,7 @@ import { hasRun } from '../../../play/control/clock-status.ts';
 import { useActions, usePlaygroundStore } from '../../state/hooks.ts';
 import { createLink, nameOfRun, TOO_LONG } from '../../state/runs/copy-link.ts';
 import type { Playground } from '../../state/store.ts';
-import { readRunAtOpening } from './opening-moment.ts';
+import { readSharedRunAtOpening } from './opening-moment.ts';
 import { describeNoRun } from './section.tsx';
 import { errorMessage } from '../../../core/base/errors.ts';
 
@@ -16,18 +16,18 @@ export interface Linked {
 }
 
 /** Makes the link to the moment that `playground` shows. */
-export function useLink(playground: Playground): Linked {
+export function useLink(playground: Playground, readRun = readSharedRunAtOpening): Linked {
   const store = usePlaygroundStore();
   const actions = useActions();
   const [linked, setLinked] = useState<Linked>({});
   useEffect(() => {
     if (!hasRun(playground.clock)) return;
     nameOfRun(store, actions)
-      .then(async (name) => createLink(playground, name, await readRunAtOpening(playground)))
+      .then(async (name) => createLink(playground, name, await readRun(playground)))
       .then(
         (link) => setLinked(link === undefined ? { problem: TOO_LONG } : { link }),
         (error: unknown) => setLinked({ problem: errorMessage(error) }),
       );
-  }, [store, actions, playground]);
+  }, [store, actions, playground, readRun]);
   return hasRun(playground.clock) ? linked : { problem: describeNoRun(playground) };
 }

@@ -7,6 +7,7 @@ import { drawnViewOf } from '../stage-view.ts';
 import { saveRun } from './files.ts';
 import { nameInTitle } from './run-titles.ts';
 import { savedRunsOf } from './saved-runs.ts';
+import { readSharedRun } from './shared-run.ts';
 import { countOf, secondsOf } from '../../../core/base/text.ts';
 import { replaceAddress } from '../../widgets/browser-history.ts';
 import { copyWhenReady } from '../../widgets/clipboard.ts';
@@ -47,13 +48,14 @@ export async function copyLink(
     actions.show('share-page');
     return;
   }
-  const { control, shownUs, challenge } = store.getState();
+  const { shownUs, challenge } = store.getState();
   const textOf = (link: string): string =>
     form === 'link' ? addressOfLink(link) : htmlOfFrame(parseFrameParts(drawnViewOf(store.getState())), link);
   const pending = nameOfRun(store, actions).then((name) => createLink(store.getState(), name));
   const [link, isCopied] = await Promise.all([pending, copyWhenReady(pending.then((made) => made && textOf(made)))]);
   if (link === undefined) {
-    actions.notify('problem', TOO_LONG, { label: 'Save run', accept: () => actions.attempt(() => saveRun(control)) });
+    const accept = (): void => actions.attempt(() => saveRun(readSharedRun(store.getState())));
+    actions.notify('problem', TOO_LONG, { label: 'Save run', accept });
     return;
   }
   if (!isCopied) {
@@ -90,12 +92,13 @@ export async function nameOfRun(store: PlaygroundStore, actions: PlaygroundActio
 
 /** The part after the `#` of a link to what the screen shows. Resolves to undefined if it is too long. */
 export async function createLink(playground: Playground, name?: string, given?: Run): Promise<string | undefined> {
-  const { control, panels, maximized, challenge } = playground;
-  const run = given ?? (await control.run());
+  const { clock, panels, maximized, challenge } = playground;
+  const run = given ?? (await readSharedRun(playground));
+  const liveUs = clock.replay === undefined ? run.untilUs : Math.min(clock.nowUs, run.untilUs);
   return encodeLink(run, {
     name,
     challenge: challenge?.yaml,
-    moment: momentOf(playground) ?? { atUs: run.untilUs },
+    moment: momentOf(playground) ?? { atUs: liveUs },
     panels: panels.length === 0 ? undefined : panels,
     maximized,
     stage: playground.view.world.regions && drawnViewOf(playground),

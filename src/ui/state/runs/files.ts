@@ -1,4 +1,4 @@
-import type { RunControl } from '../../../play/control/run-control.ts';
+import type { Run } from '../../../core/timeline/run/run.ts';
 import { ClusterError } from '../../../play/control/cluster-error.ts';
 import { loadChunk } from '../../../play/control/load-chunk.ts';
 import type { TimeUnit } from '../../../core/check/traces/trace.ts';
@@ -50,8 +50,8 @@ export async function openSample(store: PlaygroundStore, path: string, actions: 
 }
 
 /** Saves the run as a file that {@link openFile} replays. Resolves to the name of the file. */
-export async function saveRun(control: Pick<RunControl, 'run'>): Promise<string> {
-  const run = await control.run();
+export async function saveRun(reading: Promise<Run>): Promise<string> {
+  const run = await reading;
   const name = `whitewater-${run.seed}.run.json`;
   download(name, 'application/json', [formatRun(run)]);
   return name;

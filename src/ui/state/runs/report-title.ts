@@ -3,7 +3,7 @@ import { provenanceOf } from '../../../core/check/run-checker.ts';
 import { excerptOf } from '../../../core/timeline/export/excerpt.ts';
 import { createReport } from '../../../play/reports/report.ts';
 import type { Playground } from '../store.ts';
-import { createPause } from '../time-slices.ts';
+import { finishInSlices } from '../time-slices.ts';
 
 /** The title of the report on the run so far. The checks run first, because the title tells of a violation. */
 export async function findReportTitle({
@@ -14,13 +14,4 @@ export async function findReportTitle({
   const checked = await finishInSlices(checkTimeline(liveTimeline, clock));
   const context = { seed, provenance: provenanceOf(clock), untilUs: clock.nowUs, checked };
   return (await finishInSlices(createReport(excerptOf(liveTimeline, {}, context)))).verdictFirstTitle;
-}
-
-async function finishInSlices<Result>(steps: Generator<unknown, Result, void>): Promise<Result> {
-  const pause = createPause();
-  for (;;) {
-    const step = steps.next();
-    if (step.done === true) return step.value;
-    await pause();
-  }
 }

@@ -1,0 +1,59 @@
+import { expect, it } from 'vitest';
+import { describeMissingTime, type ExportFilter } from '../../../src/core/timeline/export/excerpt.ts';
+import { restoreOwnTimes } from '../../../src/core/timeline/export/own-times.ts';
+import { Timeline } from '../../../src/core/timeline/timeline.ts';
+import {
+  exportTimeline,
+  type FormatName,
+  formatNames,
+  formatOf,
+  prepareExport,
+} from '../../../src/play/reports/formats.ts';
+import { runInProcess } from '../../cli/run-in-process.ts';
+import { narrateSteps } from '../../support/narrated.ts';
+
+const played = narrateSteps('timeout 1; wait 500ms; kill 2; wait 500ms; revive 2; wait 9s', { nodes: 3 });
+const timeline = new Timeline(played.config, { maxEvents: 500 });
+timeline.append(played.timeline.slice());
+const heldUs = timeline.viewAfter(timeline.first - 1).atUs;
+const sentence = describeMissingTime({ missingUntilUs: heldUs }) ?? '';
+
+function findMissing(format: FormatName, filter: ExportFilter = {}): number | undefined {
+  const prepared = prepareExport(timeline, { format, filter, seed: 0 });
+  if ('error' in prepared) throw new Error(prepared.error);
+  return prepared.missingUntilUs;
+}
+
+const write = (format: FormatName): string =>
+  Array.from(exportTimeline(timeline, { format, seed: 0 }), ({ text }) => text).join('');
+
+it.each(formatNames)('an export as %s knows which part of the chosen time the timeline has dropped', (format) => {
+  const { isState = false, isHistory = false, hasOneNode = false } = formatOf(format);
+  expect(heldUs).toBeGreaterThan(2_000_000);
+  expect(findMissing(format)).toBe(isState ? undefined : heldUs);
+  if (!hasOneNode) expect(findMissing(format, { toUs: 1_000_000 })).toBe(heldUs);
+  expect(findMissing(format, { fromUs: heldUs + 1 })).toBe(isHistory ? heldUs : undefined);
+});
+
+it.each(['mermaid', 'chrome'] as const)('a file of the format %s names the missing time', (format) => {
+  expect(sentence).toMatch(/^The first \d\.\d+ s are missing/);
+  expect(write(format)).toContain(sentence);
+});
+
+it('the title of a report claims nothing about the missing time, also after a detour through a file', async () => {
+  const title = /^# From \d\.\d\d s on, no node failed\n/;
+  expect(write('markdown')).toMatch(title);
+  expect((await runInProcess(['export', '-', '--format=markdown'], write('ndjson'))).out).toMatch(title);
+});
+
+it('check says that its verdict on such a file covers only a part', async () => {
+  expect((await runInProcess(['check', '-'], write('ndjson'))).out).toContain('covers only a part of that run');
+  const { out } = await runInProcess(['check', '-', '--json'], write('ndjson'));
+  expect(JSON.parse(out)).toMatchObject({ valid: true, isPartial: true });
+});
+
+it('late events are put in order in several steps, between which a page can answer its nodes', () => {
+  const live = new Timeline(played.config);
+  live.append(played.timeline.slice().map((timed, place) => (place === 99 ? { ...timed, happenedUs: 0 } : timed)));
+  expect([...restoreOwnTimes(live)].length).toBeGreaterThan(1);
+});
