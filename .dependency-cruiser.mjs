@@ -261,6 +261,7 @@ const layers = {
     'view/', // The fold, and what can be read from a view
     'outages/', // Gives the fold of outages the events of a real cluster in the order in which they happened
     'requests/', // The index of requests: what became of each
+    'archive/', // Keeps the events that a timeline drops, without idle heartbeats
     'timeline.ts', // Stores the events, and finds the view of any moment
     'describe/', // Events and actions in words
     'input/', // Reads run files, and validates actions

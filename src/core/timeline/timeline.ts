@@ -1,3 +1,4 @@
+import { Archive, type ArchiveStart, type Pack } from './archive/archive.ts';
 import type { TimelineEvent } from './events/event.ts';
 import { isOverdueNote } from './view/contact.ts';
 import { isIdle } from './events/idle.ts';
@@ -9,7 +10,7 @@ import type { RunConfig } from './run/run.ts';
 import type { TermHues } from './view/term-hues.ts';
 import type { View } from './view/view.ts';
 
-/** The default for the most events that a timeline holds. Beyond it the oldest are dropped. */
+/** The default for the most events that a timeline holds. Beyond it the oldest move to its archive. */
 export const MAX_EVENTS = 200_000;
 
 /** The most events of a part. {@link Timeline.viewAfter} may have to fold two parts. */
@@ -59,6 +60,22 @@ async function loadPacker(): Promise<void> {
   }
 }
 
+const packIfLoaded: Pack = (events) => {
+  const { packEvents, unpackEvents } = packer ?? {};
+  if (packEvents === undefined || unpackEvents === undefined) return () => events;
+  return unpackEvents.bind(undefined, packEvents(events));
+};
+
+interface TimelineOptions {
+  /** It counts as at least 2. */
+  readonly maxEvents?: number;
+  readonly maxArchivedEvents?: number | undefined;
+  /** The hues that terms keep although their first events are missing. */
+  readonly termHues?: TermHues;
+  /** For a timeline that continues after events which it never gets. */
+  readonly start?: ArchiveStart;
+}
+
 function eventsOf(block: Block): TimelineEvent[] {
   if (Array.isArray(block.events)) return block.events;
   const known = block.events.deref();
@@ -70,7 +87,8 @@ function eventsOf(block: Block): TimelineEvent[] {
 
 /**
  * The events of a run in order, and the view after any of them. Beyond its bound it drops the oldest events in blocks but keeps
- * the view after them. An event's index counts from 0 since the start of the run, dropped events included.
+ * the view after them. An event's index counts from 0 since the start of the run, dropped events included. The archive keeps
+ * all dropped events but idle heartbeats, so that exports and episodes still have the whole run.
  */
 export class Timeline {
   /** Set once the code of the index has loaded. */
@@ -79,9 +97,13 @@ export class Timeline {
   readonly maxEvents: number;
   /** The history of the whole run, with what is known of dropped events. */
   readonly outline: Outline;
+  readonly archive: Archive;
+  /** Set for the result of {@link readWhole}: heartbeats are complete only after this moment. */
+  thinnedUntilUs: number | undefined;
   /** Read it with `requestsOf`. */
   requests = Timeline.createRequestIndex?.();
   readonly findViewBefore = (index: number): View => this.viewAfter(index - 1);
+  readonly #options: TimelineOptions;
   readonly #blockEvents: number;
   #blocks: readonly [Block, ...Block[]];
   #view: View;
@@ -97,15 +119,18 @@ export class Timeline {
   /** The last packed part in which something happened, without its idle end. A resting cluster has its latest decisions there. */
   #lastBusy: { readonly first: number; readonly events: readonly TimelineEvent[] } | undefined;
 
-  /** `maxEvents` counts as at least 2. `termHues` has the hues that terms keep although their first events are missing. */
-  constructor(config: RunConfig, options: { readonly maxEvents?: number; readonly termHues?: TermHues } = {}) {
+  constructor(config: RunConfig, options: TimelineOptions = {}) {
     this.config = config;
+    this.#options = options;
     this.maxEvents = Math.max(2, Math.floor(options.maxEvents ?? MAX_EVENTS));
     // Small enough that at least half of the bound remains after a drop.
     this.#blockEvents = Math.min(MAX_BLOCK_EVENTS, Math.floor(this.maxEvents / 2));
-    this.#view = initialView(config, options.termHues);
-    this.outline = new Outline(config);
-    this.#blocks = [{ first: 0, beforeUs: 0, before: this.#view, events: [] }];
+    const { start = { index: 0, view: initialView(config, options.termHues) } } = options;
+    this.#view = start.view;
+    this.#length = start.index;
+    this.outline = new Outline(config, start.index === 0 ? undefined : start.view);
+    this.archive = new Archive(start, packIfLoaded, options.maxArchivedEvents);
+    this.#blocks = [{ first: start.index, beforeUs: start.view.atUs, before: start.view, events: [] }];
     void loadPacker();
   }
 
@@ -139,7 +164,10 @@ export class Timeline {
    * them takes twice as long as simulating them. Append all events of that run, from its start, before you read it.
    */
   fork(config: RunConfig, sharedUntilUs: number): Timeline {
-    const fork = new Timeline(config, { maxEvents: this.maxEvents });
+    const fork = new Timeline(config, {
+      maxEvents: this.maxEvents,
+      maxArchivedEvents: this.#options.maxArchivedEvents,
+    });
     const shared = this.#blocks.filter(({ beforeUs }) => beforeUs < sharedUntilUs);
     while (shared.length > 0 && shared.at(-1)?.before === undefined) shared.pop();
     const open = shared.pop();
@@ -162,13 +190,37 @@ export class Timeline {
 
   /** Returns a timeline that goes on where the events that are held begin. Its outline knows nothing of dropped events. */
   withoutEvents(): Timeline {
-    const copy = new Timeline(this.config, { maxEvents: this.maxEvents });
-    const before = this.#viewBefore(0);
-    copy.#blocks = [{ first: this.first, beforeUs: before.atUs, before, events: [] }];
-    copy.#view = before;
-    copy.#length = this.first;
+    const start = { index: this.first, view: this.#viewBefore(0) };
+    const copy = new Timeline(this.config, { maxEvents: this.maxEvents, start });
     copy.requests = undefined;
+    copy.thinnedUntilUs = this.thinnedUntilUs;
     return copy;
+  }
+
+  /**
+   * Returns a timeline with the archived events before those that are held, in steps. Its indexes are its own, and count no heartbeat
+   * that is missing. Events that arrive meanwhile are left out.
+   */
+  *readWhole(): Generator<undefined, Timeline, void> {
+    if (this.first === this.archive.start.index) return this;
+    const { start } = this.archive;
+    const whole = new Timeline(this.config, { maxEvents: Number.MAX_SAFE_INTEGER, start });
+    whole.requests = undefined;
+    whole.thinnedUntilUs = this.#blocks[0].beforeUs;
+    // The checks of the result cannot find these again.
+    for (const violation of this.outline.violations) {
+      if (violation.index < start.index) whole.outline.addViolation(violation);
+    }
+    const [archived, blocks, length] = [this.archive.read(), this.#blocks, this.#length];
+    for (const batch of archived) {
+      whole.append(batch.map(({ timed }) => timed));
+      yield undefined;
+    }
+    for (const block of blocks) {
+      whole.append(eventsOf(block).slice(0, length - block.first));
+      yield undefined;
+    }
+    return whole;
   }
 
   append(given: readonly TimelineEvent[]): void {
@@ -183,6 +235,7 @@ export class Timeline {
       for (const [offset, event] of part.entries()) {
         held.push(event);
         if (event.happenedUs !== undefined || isOverdueNote(event)) this.#hasMovedEvents = true;
+        if (event.happenedUs !== undefined) this.archive.expectLate(event);
         this.outline.add(event, this.#length + offset);
       }
       this.#view = fold(this.#view, part);
@@ -269,13 +322,14 @@ export class Timeline {
     return block.first + firstWhere(events.length, (place) => (events[place]?.atUs ?? 0) > atUs) - 1;
   }
 
-  /** The outline and the requests are not shared, because they change in place. Returns the events that the parent did not have. */
+  /** The outline, the archive and the requests are not shared, because they change in place. Returns the events that the parent did not have. */
   #skipInherited(events: readonly TimelineEvent[]): readonly TimelineEvent[] {
     const inherited = this.#inherited;
     const known = events.slice(0, inherited.count - inherited.appended);
     for (const event of known) {
       this.outline.add(event, inherited.appended);
       this.requests?.add(event, inherited.appended, this.findViewBefore);
+      if (inherited.appended < this.first) this.archive.add(event, inherited.appended);
       inherited.appended += 1;
     }
     return events.slice(known.length);
@@ -288,7 +342,7 @@ export class Timeline {
       const unpacked = this.#blocks.slice(0, -MAX_RECENT_BLOCKS).filter(({ packed }) => packed === undefined);
       for (const full of unpacked.slice(0, PACKED_PER_CALL)) {
         this.#pack(full);
-        if ((full.first / this.#blockEvents) % 2 === 1) full.before = undefined;
+        if (Math.floor(full.first / this.#blockEvents) % 2 === 1 && full !== this.#blocks[0]) full.before = undefined;
       }
     }
     const block: Block = { first: this.#length, beforeUs: this.#view.atUs, before: this.#view, events: [] };
@@ -314,8 +368,9 @@ export class Timeline {
   #dropOldest(): void {
     // The first part needs its view.
     while (this.#length - this.first > this.maxEvents || this.#blocks[0].before === undefined) {
-      const [, next, ...rest] = this.#blocks;
+      const [oldest, next, ...rest] = this.#blocks;
       if (next === undefined) return;
+      for (const [offset, event] of eventsOf(oldest).entries()) this.archive.add(event, oldest.first + offset);
       this.#blocks = [next, ...rest];
       this.requests?.forgetBefore(next.first);
     }

@@ -4,6 +4,7 @@ import { writeChromeTrace } from '../../core/timeline/export/chrome-trace.ts';
 import { writeCsv } from '../../core/timeline/export/csv.ts';
 import {
   describeMissingTime,
+  describeOldHeartbeats,
   describeRow,
   type Excerpt,
   excerptOf,
@@ -30,6 +31,7 @@ import { writeHtmlReport } from './html.ts';
 import { describeLongRun, writeMarkdownReport } from './markdown.ts';
 import type { ActorId } from '../../core/timeline/events/event.ts';
 import { summarizeMessage } from '../../core/timeline/describe/describe-message.ts';
+import { finishSteps } from '../../core/base/steps.ts';
 import { byteCount, pluralize, withoutBreaks } from '../../core/base/text.ts';
 import { describeSending } from './move-list.ts';
 import type { HandMessage } from '../../core/timeline/branches/hand-messages.ts';
@@ -233,7 +235,18 @@ type PreparedExport = (ChosenExport & Pick<Excerpt, 'missingUntilUs'>) | Refusal
 
 const LOST_FAILURE = 'Only the NDJSON timeline keeps the verdict of the exam. A check of this file can find nothing.';
 
-/** Chooses the events of an export. The timeline may grow while the pieces are written. */
+/** Returns the timeline to check and to export, in steps. It has the archived events too, unless the export needs none of them. */
+export function* readForExport(
+  timeline: Timeline,
+  { format, filter }: Pick<ExportRequest, 'format' | 'filter'>,
+): Generator<undefined, Timeline, void> {
+  const { isReport = false, isHistory = false } = formatOf(format);
+  const isHeld = (filter?.fromUs ?? 0) > timeline.viewAfter(timeline.first - 1).atUs;
+  // The checks of a report and of a history begin with the run.
+  return isHeld && !isReport && !isHistory ? timeline : yield* timeline.readWhole();
+}
+
+/** Chooses the events of an export from the result of {@link readForExport}. The timeline may grow while the pieces are written. */
 export function prepareExport(timeline: Timeline, request: ExportRequest): PreparedExport {
   const { format, filter = {}, withOwnTimes, ...context } = request;
   const { kinds, heartbeats = false, isHistory = false, isState = false } = formatOf(format);
@@ -249,7 +262,13 @@ export function prepareExport(timeline: Timeline, request: ExportRequest): Prepa
   const chosen = chooseEvents(excerpt, format, filter.key);
   if ('error' in chosen) return chosen;
   // A state includes the effects of dropped events.
-  return { ...chosen, missingUntilUs: isState ? undefined : excerpt.missingUntilUs };
+  if (isState) return { ...chosen, missingUntilUs: undefined };
+  const remarks = [chosen.remark, describeOldHeartbeats(excerpt)].filter((one) => one !== undefined);
+  return {
+    ...chosen,
+    ...(remarks.length > 0 && { remark: remarks.join(' ') }),
+    missingUntilUs: excerpt.missingUntilUs,
+  };
 }
 
 function chooseEvents(excerpt: Excerpt, format: FormatName, wantedKey?: string): ChosenExport | Refusal {
@@ -288,7 +307,7 @@ export function describeSize(format: FormatName, events: number, bytes: number):
 
 /** The export of a timeline in pieces. Throws if the format cannot express the chosen events. */
 export function exportTimeline(timeline: Timeline, request: ExportRequest): Generator<ExportPiece, void, void> {
-  const prepared = prepareExport(timeline, request);
+  const prepared = prepareExport(finishSteps(readForExport(timeline, request)), request);
   if ('error' in prepared) throw new Error(prepared.error);
   return prepared.pieces;
 }

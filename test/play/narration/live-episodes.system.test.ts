@@ -113,14 +113,19 @@ describe('Live episodes', () => {
     expect(tellLive(live).map(({ title }) => title)).toEqual(['The recording begins']);
   });
 
-  it('stay when their events are dropped, and begin after events that were dropped unread', () => {
+  it('stay when their events are dropped, also if those were dropped unread', () => {
     const events = recordRun(tour);
     const short = (): Timeline => new Timeline(tour.config, { maxEvents: 1_000 });
     expect(reportOn(tour).report.episodes).toMatchObject(tellLive(follow(short(), events, 100)));
-    const timeline = short();
-    const told = tellLive(follow(timeline, events, events.length));
-    expect(told[0]?.firstIndex).toBeGreaterThan(0);
-    expect(told).toEqual(tellReported(timeline));
+    expect(tellLive(follow(short(), events, events.length))).toEqual(tellLive(follow(short(), events, 100)));
+  });
+
+  it('begin after the events that even the archive has dropped', () => {
+    const events = recordRun(tour);
+    const timeline = new Timeline(tour.config, { maxEvents: 1_000, maxArchivedEvents: 100 });
+    const [first] = tellLive(follow(timeline, events, events.length));
+    expect(timeline.archive.start.index).toBeGreaterThan(0);
+    expect(first?.firstIndex).toBe(timeline.archive.start.index);
   });
 
   it('tell a violation that the checks find after its episode has ended', () => {

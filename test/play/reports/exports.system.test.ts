@@ -249,8 +249,10 @@ describe('The HTML export', () => {
   });
 
   it('says how many earlier events are missing', () => {
-    const late = timelineOf(events, 500);
-    expect(write('html', {}, late)).toContain(`The first ${late.dropped.toLocaleString('en-US')} events were dropped.`);
+    const late = new Timeline(config, { maxEvents: 500, maxArchivedEvents: 10 });
+    late.append(events);
+    const dropped = late.archive.start.index.toLocaleString('en-US');
+    expect(write('html', {}, late)).toContain(`The first ${dropped} events were dropped.`);
   });
 
   it('of a real cluster has one column per node, and the nodes’ own times', () => {

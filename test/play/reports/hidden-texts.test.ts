@@ -44,7 +44,7 @@ it('it keeps those that it lists in full, and gives equal texts equal placeholde
   const { nodes } = narrateEvents(open(write(attached)).events, played.config, played.shownUs).timeline.view;
   const stores = Object.values(nodes).map(({ store }) => [...store]);
   expect(stores).toEqual(
-    Array(3).fill([
+    Array.from({ length: 3 }, () => [
       ['<hidden 1>', '<hidden 2>'],
       ['<hidden 3>', '<hidden 4>'],
       ['x', 'shown'],

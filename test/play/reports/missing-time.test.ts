@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { finishSteps } from '../../../src/core/base/steps.ts';
 import { describeMissingTime, type ExportFilter } from '../../../src/core/timeline/export/excerpt.ts';
 import { restoreOwnTimes } from '../../../src/core/timeline/export/own-times.ts';
 import { Timeline } from '../../../src/core/timeline/timeline.ts';
@@ -12,10 +13,14 @@ import {
 import { runInProcess } from '../../cli/run-in-process.ts';
 import { narrateSteps } from '../../support/narrated.ts';
 
-const played = narrateSteps('timeout 1; wait 500ms; kill 2; wait 500ms; revive 2; wait 9s', { nodes: 3 });
-const timeline = new Timeline(played.config, { maxEvents: 500 });
-timeline.append(played.timeline.slice());
-const heldUs = timeline.viewAfter(timeline.first - 1).atUs;
+const played = narrateSteps(
+  'timeout 1; wait 500ms; kill 2; wait 500ms; revive 2; wait 500ms; x=1; wait 1s; x=2; wait 7s',
+  { nodes: 3 },
+);
+const live = new Timeline(played.config, { maxEvents: 500, maxArchivedEvents: 20 });
+live.append(played.timeline.slice());
+const timeline = finishSteps(live.readWhole());
+const heldUs = live.archive.start.view.atUs;
 const sentence = describeMissingTime({ missingUntilUs: heldUs }) ?? '';
 
 function findMissing(format: FormatName, filter: ExportFilter = {}): number | undefined {
@@ -27,11 +32,11 @@ function findMissing(format: FormatName, filter: ExportFilter = {}): number | un
 const write = (format: FormatName): string =>
   Array.from(exportTimeline(timeline, { format, seed: 0 }), ({ text }) => text).join('');
 
-it.each(formatNames)('an export as %s knows which part of the chosen time the timeline has dropped', (format) => {
+it.each(formatNames)('an export as %s knows which part of the chosen time even the archive has dropped', (format) => {
   const { isState = false, isHistory = false, hasOneNode = false } = formatOf(format);
-  expect(heldUs).toBeGreaterThan(2_000_000);
+  expect(heldUs).toBeGreaterThan(1_000_000);
   expect(findMissing(format)).toBe(isState ? undefined : heldUs);
-  if (!hasOneNode) expect(findMissing(format, { toUs: 1_000_000 })).toBe(heldUs);
+  if (!hasOneNode) expect(findMissing(format, { toUs: 500_000 })).toBe(heldUs);
   expect(findMissing(format, { fromUs: heldUs + 1 })).toBe(isHistory ? heldUs : undefined);
 });
 
@@ -41,8 +46,9 @@ it.each(['mermaid', 'chrome'] as const)('a file of the format %s names the missi
 });
 
 it('the title of a report claims nothing about the missing time, also after a detour through a file', async () => {
-  const title = /^# From \d\.\d\d s on, no node failed\n/;
+  const title = /^# From \d\.\d\d s on, no node failed\b/;
   expect(write('markdown')).toMatch(title);
+  expect(write('markdown')).toContain('no node failed, and no write in this report was lost\n');
   expect((await runInProcess(['export', '-', '--format=markdown'], write('ndjson'))).out).toMatch(title);
 });
 
@@ -53,7 +59,7 @@ it('check says that its verdict on such a file covers only a part', async () => 
 });
 
 it('late events are put in order in several steps, between which a page can answer its nodes', () => {
-  const live = new Timeline(played.config);
-  live.append(played.timeline.slice().map((timed, place) => (place === 99 ? { ...timed, happenedUs: 0 } : timed)));
-  expect([...restoreOwnTimes(live)].length).toBeGreaterThan(1);
+  const late = new Timeline(played.config);
+  late.append(played.timeline.slice().map((timed, place) => (place === 99 ? { ...timed, happenedUs: 0 } : timed)));
+  expect([...restoreOwnTimes(late)].length).toBeGreaterThan(1);
 });

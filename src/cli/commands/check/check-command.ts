@@ -82,6 +82,7 @@ Keys are absent at first. That is nil in a register, and nil or "" in a kv.
 
 Output with --json, one line:
   {"valid":true,"invariants":{…}}                           no violation, and how often each invariant was checked
+  {"valid":true,"isPartial":true,…}                         the same, of a timeline that covers only a part of its run
   {"valid":false,"violated":…,"description":…}
   {"valid":false,"violated":"exam","rule":…,…}              of a timeline that whitewater test saved
   {"linearizable":true}                                     of a history

@@ -1,6 +1,13 @@
 import { InvalidArgumentError } from 'commander';
 import { type EventKind, eventKinds } from '../../../core/timeline/describe/describe.ts';
-import { describeSize, type FormatName, formatNames, formatOf, prepareExport } from '../../../play/reports/formats.ts';
+import {
+  describeSize,
+  type FormatName,
+  formatNames,
+  formatOf,
+  prepareExport,
+  readForExport,
+} from '../../../play/reports/formats.ts';
 import { Timeline } from '../../../core/timeline/timeline.ts';
 import type { ReadOptions } from '../../../core/check/traces/trace.ts';
 import { readInput, readInputBytes, recordingOf, timeUnitOption } from '../../files/recording.ts';
@@ -28,7 +35,7 @@ import { explainRefusal } from '../../files/right-command.ts';
 import { recoverRecords } from '../../../core/sim/recover-records.ts';
 import { huesByNumber } from '../../../core/timeline/view/term-hues.ts';
 
-/** The most events of the chosen time, with heartbeats. */
+/** The most events of an export with all their heartbeats. Of longer runs, these are the last ones up to --to. */
 const MAX_EXPORTED_EVENTS = 1_000_000;
 
 interface ExportFlags extends OutputOptions, ReadOptions {
@@ -56,7 +63,7 @@ md is short for markdown. An output that ends in .html, .md, .csv, .mmd, .ndjson
 Kinds of events:
 ${eventKinds.map(({ id, meaning }) => `  ${id.padEnd(13)}${meaning}`).join('\n')}
 
-A run is played again. An export covers at most ${countOf(MAX_EXPORTED_EVENTS)} events, heartbeats included, so choose the parts of a longer run with --from and --to. Times are virtual milliseconds since the start.`;
+A run is played again. Before its last ${countOf(MAX_EXPORTED_EVENTS)} events, heartbeats that changed nothing are left out. Times are virtual milliseconds since the start.`;
 
 /** `whitewater export FILE --format NAME`: writes a run or a trace as a report, or for other tools. */
 export const addExportCommand: AddCommand = (program, terminal, exit) => {
@@ -145,21 +152,22 @@ async function exportFile(file: string, flags: ExportFlags, terminal: Terminal):
   const absent = findAbsentActors(filter, new Set([...timeline.view.world.nodes, ...seen]));
   if (absent?.areAll === true) return fail(absent.message);
   if (absent !== undefined) terminal.note(`Note: ${absent.message}\n`);
-  const prepared = prepareExport(timeline, {
+  const whole = finishSteps(readForExport(timeline, { format, filter }));
+  const prepared = prepareExport(whole, {
     format,
     filter,
     seed: recording.seed,
     provenance: recording,
     untilUs: run?.untilUs,
     ...(isReport && {
-      checked: finishSteps(checkTimeline(timeline, { file: recording })),
+      checked: finishSteps(checkTimeline(whole, { file: recording })),
       run,
       link: run && (await linkTo(run, flags, terminal)),
     }),
   });
   if ('error' in prepared) return fail(prepared.error);
   if (prepared.missingUntilUs !== undefined) {
-    return fail(describeLongRange(format, prepared.missingUntilUs, MAX_EXPORTED_EVENTS));
+    return fail(describeLongRange(format, prepared.missingUntilUs));
   }
   if (prepared.remark !== undefined) terminal.note(`Note: ${prepared.remark}\n`);
   let events = 0;

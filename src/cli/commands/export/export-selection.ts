@@ -1,4 +1,5 @@
 import { countOf, listed } from '../../../core/base/text.ts';
+import { MAX_ARCHIVED_EVENTS } from '../../../core/timeline/archive/archive.ts';
 import type { ExportFilter } from '../../../core/timeline/export/excerpt.ts';
 import { type FormatName, formatOf } from '../../../play/reports/formats.ts';
 
@@ -20,9 +21,9 @@ export function describeEmptyRange(
   return `${flags.join(' ')} selects no time of the run, which lasts from 0 to ${endUs / 1_000} ms.`;
 }
 
-/** For a time with more than `maxEvents`, of which only those after `missingUntilUs` fit. */
-export function describeLongRange(format: FormatName, missingUntilUs: number, maxEvents: number): string {
-  const problem = `The chosen time has more than ${countOf(maxEvents)} events, heartbeats included.`;
+/** For a time with too many events, of which only those after `missingUntilUs` fit. */
+export function describeLongRange(format: FormatName, missingUntilUs: number): string {
+  const problem = `The chosen time has more than ${countOf(MAX_ARCHIVED_EVENTS)} events besides heartbeats.`;
   if (formatOf(format).isHistory === true) {
     return `${problem} A history begins with its run, so --from does not shorten it: choose an earlier end with --to.`;
   }

@@ -78,6 +78,8 @@ export interface Excerpt extends ExportContext {
   readonly dropped: number;
   /** Set if the chosen time begins among those. The excerpt then lacks the time up to this moment. */
   readonly missingUntilUs: number | undefined;
+  /** Set if the stretch begins among events that lack idle heartbeats. Those are complete after this moment. */
+  readonly thinnedUntilUs: number | undefined;
   /** The view before the first event. */
   readonly before: View;
   /** The view after the last event. */
@@ -133,6 +135,7 @@ export function excerptOf(
     firstIndex,
     dropped: timeline.dropped,
     missingUntilUs: timeline.dropped > 0 && (filter.fromUs ?? 0) <= droppedUs ? droppedUs : undefined,
+    thinnedUntilUs: fromUs <= (timeline.thinnedUntilUs ?? -1) ? timeline.thinnedUntilUs : undefined,
     before,
     after: timeline.viewAfter(firstIndex + events.length - 1),
     termHues: view.termHues,
@@ -147,7 +150,13 @@ export function excerptOf(
 /** A sentence for each place that has room for one. Undefined if the excerpt has all of the chosen time. */
 export function describeMissingTime({ missingUntilUs }: Pick<Excerpt, 'missingUntilUs'>): string | undefined {
   if (missingUntilUs === undefined) return undefined;
-  return `The first ${secondsOf(missingUntilUs)} s are missing, because the timeline keeps only its latest events.`;
+  return `The first ${secondsOf(missingUntilUs)} s are missing, because the run has too many events.`;
+}
+
+/** Undefined unless heartbeats were asked for, and some of them are missing. */
+export function describeOldHeartbeats({ thinnedUntilUs, filter }: Excerpt): string | undefined {
+  if (thinnedUntilUs === undefined || filter.heartbeats !== true) return undefined;
+  return `Heartbeats are complete only from ${secondsOf(thinnedUntilUs)} s on. Earlier ones that changed nothing are left out.`;
 }
 
 function firstIndexFrom(timeline: Timeline, fromUs: number): number {

@@ -65,7 +65,7 @@ function replaceTexts<Data>(data: Data, replace: (text: string) => string, isTex
   if (typeof data !== 'object' || data === null) return data;
   // These two list keys and values in pairs.
   const pairs = isRecord(data) && data['type'] === 'store-restored' ? 'entries' : 'store';
-  for (const [field, part] of Object.entries<unknown>({ ...data })) {
+  for (const [field, part] of Object.entries(data) as [string, unknown][]) {
     const next =
       typeof part === 'string' && (isText || TEXT_FIELDS.has(field))
         ? replace(part)

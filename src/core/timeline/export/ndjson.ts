@@ -1,7 +1,7 @@
 import { describeRecordedFailure, type RecordedFailure } from '../describe/recorded-failure.ts';
 import { type NodeStateReport, type TimelineEvent, withoutRecord } from '../events/event.ts';
 import type { RunConfig } from '../run/run.ts';
-import type { Excerpt, Row } from './excerpt.ts';
+import { describeOldHeartbeats, type Excerpt, type Row } from './excerpt.ts';
 import type { Origin } from '../events/origin.ts';
 import type { Action } from '../run/action.ts';
 import { linksOfKeys } from '../run/links.ts';
@@ -55,6 +55,7 @@ export function headerOf(excerpt: Excerpt): TimelineHeader {
   const { seed, config, firstIndex, dropped, filter, before, events, termHues } = excerpt;
   const { origin, invariants, isPartial = false, examFailure, deviceNames } = excerpt.provenance;
   const hasFailure = examFailure !== undefined && (events.at(-1)?.atUs ?? -1) >= examFailure.atUs;
+  const remark = describeOldHeartbeats(excerpt);
   const omits = filter.actors !== undefined || filter.kinds !== undefined ? 'events' : 'heartbeats';
   return {
     format: 'whitewater-timeline',
@@ -67,6 +68,7 @@ export function headerOf(excerpt: Excerpt): TimelineHeader {
     ...(deviceNames && { deviceNames }),
     ...(isPartial && { isPartial }),
     ...(invariants && { invariants }),
+    ...(remark !== undefined && { remark }),
     ...(hasFailure && { remark: describeRecordedFailure(examFailure), examFailure }),
     ...(firstIndex > 0 && { state: openingEvents(before, config, events[0]?.atUs ?? before.atUs) }),
     ...((omits === 'events' || filter.heartbeats !== true) && { omits }),

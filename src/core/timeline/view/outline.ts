@@ -3,7 +3,7 @@ import { type Action, isByMachine } from '../run/action.ts';
 import type { ActionEvent, TimelineEvent } from '../events/event.ts';
 import type { RunConfig } from '../run/run.ts';
 import { findSilence } from './outside-faults.ts';
-import type { Mutable } from './view.ts';
+import type { Mutable, View } from './view.ts';
 import { changeWorld, initialWorld, type Machine, regainsContact, withoutMachine, type World } from '../run/world.ts';
 import { actionTraits, canBeginWhole, findDataLoss, findFault } from '../run/action-traits.ts';
 import { continuesMove, waitOfMove } from '../run/waiting.ts';
@@ -126,14 +126,19 @@ export class Outline {
   #firstUnmodelled = Infinity;
   #world: World;
 
-  constructor(config: RunConfig) {
+  /** With `before`, it knows only the time after that view. */
+  constructor(config: RunConfig, before?: View) {
     this.#config = config;
-    this.#world = initialWorld(config);
+    this.#world = before?.world ?? initialWorld(config);
     const { nodes, cuts } = this.#world;
     this.#networks = [{ fromUs: 0, toUs: Infinity, nodes, cuts }];
-    for (const node of nodes) this.#change(node, 0, { role: 'follower', term: 0, status: 'up' });
-    // So far they are only assumed.
-    this.#knowsRoles = false;
+    for (const node of nodes) {
+      const { role = 'follower', term = 0 } = before?.nodes[node] ?? {};
+      const status = before?.world.machines[node]?.status ?? 'up';
+      this.#change(node, before?.atUs ?? 0, { role, term, status });
+    }
+    // At the start of a run they are only assumed.
+    this.#knowsRoles = Object.values(before?.nodes ?? {}).some(({ term }) => term > 0);
   }
 
   /** False for a trace that has messages, but nothing about roles and terms. */

@@ -35,7 +35,7 @@ export async function findOlder({ control, liveTimeline, wanted, earlier, onProg
   } catch {
     // A real cluster or an opened file.
     const { first, length } = liveTimeline;
-    const remark = `Earlier events are gone: of this cluster, the page keeps only the last ${countOf(length - first)}.`;
+    const remark = `The page can show only the last ${countOf(length - first)} events of this cluster.`;
     return { timeline: liveTimeline, cursor: first, remark };
   }
   const older = earlier?.canReach(wanted) === true ? earlier : new OlderEvents(run);

@@ -1,6 +1,8 @@
-import type { TimelineEvent } from '../../../core/timeline/events/event.ts';
+import type { IndexedEvent } from '../../../core/timeline/archive/heartbeat-filter.ts';
 import type { Timeline } from '../../../core/timeline/timeline.ts';
 import { noMessages } from '../../../core/timeline/view/fold-messages.ts';
+import { fold } from '../../../core/timeline/view/fold.ts';
+import type { Row } from '../../../core/timeline/export/excerpt.ts';
 import type { View } from '../../../core/timeline/view/view.ts';
 import type { Provenance } from '../../../core/timeline/export/provenance.ts';
 import { ChronicleWriter } from './chronicle.ts';
@@ -39,7 +41,7 @@ export class LiveEpisodes {
     this.#timeline = timeline;
     this.provenance = provenance;
     this.#views = new ViewFinder(timeline);
-    this.#reading = this.#startReading(Math.max(fromIndex, timeline.first));
+    this.#reading = this.#startReading(fromIndex === 0 ? 0 : Math.max(fromIndex, timeline.first));
   }
 
   /** The facts of the events from `firstIndex` up to but not including `endIndex`. Those of dropped events can be missing. */
@@ -76,14 +78,13 @@ export class LiveEpisodes {
 
   /** Reads new events for as long as `hasTime` allows, and at least some. */
   advance(hasTime: () => boolean): void {
-    // Events were dropped before they were read. Nothing is known about them, so the episodes begin after them, as in a report.
-    if (this.#reading.index < this.#timeline.first) {
-      this.#reading = this.#startReading(this.#timeline.first);
-      this.#revision += 1;
-    }
     while (this.isBehind) {
-      const { index } = this.#reading;
-      for (const event of this.#timeline.slice(index, index + SLICE_EVENTS)) this.#read(event);
+      const { index, archived } = this.#reading;
+      if (archived !== undefined || index < this.#timeline.first) this.#readArchived();
+      else {
+        const events = this.#timeline.slice(index, index + SLICE_EVENTS);
+        for (const [offset, event] of events.entries()) this.#read(new LazyRow(this.#views, index + offset, event));
+      }
       this.#forgetAnswered();
       this.#forgetFacts();
       if (!hasTime()) break;
@@ -97,7 +98,7 @@ export class LiveEpisodes {
     const { finished, writer, index } = this.#reading;
     const cut = writer.chronicle.cuts.at(-1);
     if (cut === undefined || cut.index === index) return [...finished];
-    const before = this.#views.findBefore(index);
+    const before = this.#reading.archived?.view ?? this.#views.findBefore(index);
     return [...finished, this.#episodeOf(cut, { index, fromUs: before.atUs, before })];
   }
 
@@ -121,9 +122,11 @@ export class LiveEpisodes {
     );
   }
 
-  #startReading(firstIndex: number): Reading {
-    const { config } = this.#timeline;
-    const before = this.#views.findBefore(firstIndex);
+  #startReading(fromIndex: number): Reading {
+    const { config, archive, first } = this.#timeline;
+    const isArchived = fromIndex < first && archive.start.index < first;
+    const firstIndex = isArchived ? archive.start.index : Math.max(fromIndex, first);
+    const before = isArchived ? archive.start.view : this.#views.findBefore(firstIndex);
     const writer = new ChronicleWriter({
       config,
       provenance: this.provenance,
@@ -139,19 +142,46 @@ export class LiveEpisodes {
       finishedCuts: 0,
       firstNumber: 1,
       forgotten: noRequests,
+      archived: isArchived ? { batches: archive.read(), events: [], endIndex: first, view: before } : undefined,
     };
   }
 
-  #read(event: TimelineEvent): void {
-    const { index, writer } = this.#reading;
+  /** Reads the next events that the timeline had dropped before they were read, as after a reload of a long run. */
+  #readArchived(): void {
+    const reading = this.#reading;
+    const { archived } = reading;
+    if (archived === undefined) {
+      // The view at the index of this reading is gone, so it starts again.
+      this.#reading = this.#startReading(0);
+      this.#revision += 1;
+      return;
+    }
+    for (const { index, timed } of archived.events.splice(0, SLICE_EVENTS)) {
+      const before = { ...archived.view, eventCount: index };
+      archived.view = fold(before, [timed]);
+      this.#read({ index, event: timed, before, after: archived.view, isExported: false });
+    }
+    if (archived.events.length > 0) return;
+    const next = archived.batches.next();
+    const { archive, first } = this.#timeline;
+    if (next.done !== true) archived.events = [...next.value];
+    else if (archived.endIndex === first) Object.assign(reading, { index: first, archived: undefined });
+    // The timeline has dropped more events meanwhile.
+    else if (archive.start.index > archived.endIndex) reading.archived = undefined;
+    else Object.assign(archived, { batches: archive.read(archived.endIndex), endIndex: first });
+  }
+
+  #read(row: Row): void {
+    const { writer } = this.#reading;
+    const { event } = row;
     if (canShowFact(event) || writer.awaits(event)) {
-      writer.see(new LazyRow(this.#views, index, event), false);
+      writer.see(row, false);
       this.#revision += 1;
       if (event.correction !== undefined) this.#correctFinished();
       const [cut, next] = writer.chronicle.cuts;
       if (cut !== undefined && next !== undefined) this.#finish(cut, next);
     }
-    this.#reading.index += 1;
+    this.#reading.index = row.index + 1;
   }
 
   /** A late event can correct the outage of an episode that has ended. */
@@ -216,6 +246,18 @@ interface Reading {
   firstNumber: number;
   /** The requests of the last episode that are no longer in the chronicle. */
   forgotten: RequestCounts;
+  /** Set while the events come from the archive. */
+  archived: ArchivedReading | undefined;
+}
+
+interface ArchivedReading {
+  /** The events before `endIndex`. */
+  batches: Iterator<readonly IndexedEvent[], void, void>;
+  endIndex: number;
+  /** The unread rest of the last batch. */
+  events: IndexedEvent[];
+  /** The view after the last event that was read. */
+  view: View;
 }
 
 /** Messages and requests take most of the memory of a view, and only an action on a message is told with them. */

@@ -29,6 +29,13 @@ export class ViewFinder {
     this.#known = { index, view };
     return view;
   }
+
+  /** It is folded from the view before, because readers take a part of it that is another object for a change. */
+  findAfter({ index, event, before }: Row): View {
+    const view = fold(before, [event]);
+    this.#known = { index: index + 1, view };
+    return view;
+  }
 }
 
 /** A row whose views are folded only if they are read. */
@@ -38,6 +45,7 @@ export class LazyRow implements Row {
   readonly isExported = false;
   readonly #views: ViewFinder;
   #before: View | undefined;
+  #after: View | undefined;
 
   constructor(views: ViewFinder, index: number, event: TimelineEvent) {
     this.#views = views;
@@ -51,8 +59,7 @@ export class LazyRow implements Row {
   }
 
   get after(): View {
-    // The finder would have to start from a keyframe to go back.
-    this.#before ??= this.#views.findBefore(this.index);
-    return this.#views.findBefore(this.index + 1);
+    this.#after ??= this.#views.findAfter(this);
+    return this.#after;
   }
 }

@@ -4,7 +4,7 @@ import { provenanceOf } from '../../../core/check/run-checker.ts';
 import { hasRun } from '../../../play/control/clock-status.ts';
 import { describeMissingTime, type ExportFilter } from '../../../core/timeline/export/excerpt.ts';
 import { restoreOwnTimes } from '../../../core/timeline/export/own-times.ts';
-import { type FormatName, formatOf, prepareExport } from '../../../play/reports/formats.ts';
+import { type FormatName, formatOf, prepareExport, readForExport } from '../../../play/reports/formats.ts';
 import { addressOfLink } from '../../state/runs/copy-link.ts';
 import type { Playground } from '../../state/store.ts';
 import { createPause } from '../../state/time-slices.ts';
@@ -64,14 +64,16 @@ export function useExport(
         for (let step = steps.next(); await pause(); step = steps.next()) if (step.done === true) return step.value;
         return undefined;
       };
+      const status = readClock();
+      const whole = await finish(readForExport(timeline, options));
+      if (whole === undefined) return;
       const unpacked = [];
-      for (const part of timeline.unpack()) {
+      for (const part of whole.unpack()) {
         unpacked.push(part);
         if (!(await pause())) return;
       }
-      const status = readClock();
-      const checked = isReport ? await finish(checkTimeline(timeline, status)) : undefined;
-      const withOwnTimes = await finish(restoreOwnTimes(timeline));
+      const checked = isReport ? await finish(checkTimeline(whole, status)) : undefined;
+      const withOwnTimes = await finish(restoreOwnTimes(whole));
       const run = isReport && hasRun(status) ? await readRunAtOpening({ control, clock: status }) : undefined;
       if (!isWanted || withOwnTimes === undefined) return;
       const context = {
@@ -83,7 +85,7 @@ export function useExport(
         run,
       };
       const filter = { ...options.filter, toUs: Math.min(options.filter.toUs ?? Infinity, status.nowUs) };
-      const prepared = prepareExport(timeline, { ...options, filter, withOwnTimes, ...context });
+      const prepared = prepareExport(whole, { ...options, filter, withOwnTimes, ...context });
       unpacked.length = 0;
       if ('error' in prepared) {
         publish({ ...nothing, problem: prepared.error });
@@ -91,7 +93,7 @@ export function useExport(
       }
       const pieces: Blob[] = [];
       let [bytes, events, start, text] = [0, 0, '', ''];
-      let { remark } = prepared;
+      let lateRemark: string | undefined;
       const store = (): void => {
         pieces.push(new Blob([text]));
         bytes += pieces.at(-1)?.size ?? 0;
@@ -102,12 +104,12 @@ export function useExport(
         text += piece.text;
         if (start.length < PREVIEW_LENGTH || events < START_EVENTS) start += piece.text;
         ({ events } = piece);
-        remark ??= piece.remark;
+        lateRemark = piece.remark;
         if (text.length > BLOB_LENGTH) store();
         if (!(await pause())) return;
       }
       store();
-      const remarks = [describeMissingTime(prepared), remark].filter((one) => one !== undefined);
+      const remarks = [describeMissingTime(prepared), prepared.remark, lateRemark].filter((one) => one !== undefined);
       publish({ events, bytes, start, pieces, remarks });
     };
     write().catch((error: unknown) => publish({ ...nothing, problem: errorMessage(error) }));

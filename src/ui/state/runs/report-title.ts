@@ -11,7 +11,8 @@ export async function findReportTitle({
   seed,
   clock,
 }: Pick<Playground, 'liveTimeline' | 'seed' | 'clock'>): Promise<string> {
-  const checked = await finishInSlices(checkTimeline(liveTimeline, clock));
+  const whole = await finishInSlices(liveTimeline.readWhole());
+  const checked = await finishInSlices(checkTimeline(whole, clock));
   const context = { seed, provenance: provenanceOf(clock), untilUs: clock.nowUs, checked };
-  return (await finishInSlices(createReport(excerptOf(liveTimeline, {}, context)))).verdictFirstTitle;
+  return (await finishInSlices(createReport(excerptOf(whole, {}, context)))).verdictFirstTitle;
 }

@@ -113,12 +113,12 @@ function EventRows({ index, from, to }: EventRowsProps) {
   return rows;
 }
 
-/** The simulator can play a run again. The oldest events of a real cluster or an opened file are gone. */
+/** The simulator can play a run again. The oldest events of a real cluster or an opened file are only in the archive, for exports. */
 function Dropped({ timeline }: { readonly timeline: Timeline }) {
   const actions = useActions();
   const canReplay = usePlayground(({ clock }) => hasRun(clock));
   const count = countOf(timeline.dropped);
-  if (!canReplay) return <p className="dropped">{`The oldest ${count} events are gone.`}</p>;
+  if (!canReplay) return <p className="dropped">{`The oldest ${count} events are not listed.`}</p>;
   return (
     <p className="dropped">
       <Button look="link" onClick={() => actions.rewind(timeline.first - 1)}>

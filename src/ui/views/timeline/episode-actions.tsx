@@ -22,7 +22,7 @@ export function EpisodeActions({ run, episode, next, onEvents }: EpisodeActionsP
   const store = usePlaygroundStore();
   const { playback, rewind, show } = useActions();
   const endIndex = next?.firstIndex ?? Infinity;
-  // The simulator can play dropped events again. Those of a real cluster are gone.
+  // The simulator can play dropped events again. Those of a real cluster are only in the archive.
   const canReplay = usePlayground(
     ({ clock, liveTimeline }) => hasRun(clock) || episode.firstIndex >= liveTimeline.first,
   );
