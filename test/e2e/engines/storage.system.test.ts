@@ -121,6 +121,9 @@ describeInEngines((open) => {
     await tab.script(`${START}
       IDBObjectStore.prototype.put = function (record) { return this.add(record, 'run'); };
       await whitewater.kill('n1');`);
-    await tab.poll(notices).toMatch(/^The browser’s storage has failed: .*\bkey\b.*\. A reload can lose this run/i);
+    // The reason is the engine's own. Firefox has one for the request, and one for its transaction.
+    await tab
+      .poll(notices)
+      .toMatch(/^The browser’s storage has failed: .*\b(key|constraint)\b.*\. A reload can lose this run/i);
   });
 });
