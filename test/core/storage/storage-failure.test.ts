@@ -13,7 +13,6 @@ function coded(code: string, message: string): Error {
 
 describe('toStorageError', () => {
   it.each([
-    ['IndexedDB over its quota', 'full', new DOMException('Quota exceeded.', 'QuotaExceededError')],
     ['a file system without room', 'full', coded('ENOSPC', 'write failed')],
     [
       'a LevelDB without room that only its message reveals',
@@ -34,6 +33,17 @@ describe('toStorageError', () => {
       expect(mapped.reason).toBe(reason);
       expect(mapped.message).toMatch(/^n3's disk .*\.$/);
       expect(mapped.cause).toBe(error);
+    }
+  });
+
+  it('names the browser if IndexedDB is over its quota, at any depth of causes', () => {
+    const cause = new DOMException('Quota exceeded.', 'QuotaExceededError');
+    for (const error of [cause, wrapped(cause), wrapped(wrapped(cause))]) {
+      expect(toStorageError('n3', 'write', error)).toMatchObject({
+        reason: 'full',
+        message: 'n3 could not write, because the browser’s storage was full.',
+        cause: error,
+      });
     }
   });
 

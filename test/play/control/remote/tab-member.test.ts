@@ -52,6 +52,7 @@ function createLocks(): Pick<LockManager, 'request'> {
 beforeEach(() => {
   const memory = new Map<string, string>();
   vi.stubGlobal('Worker', FakeWorker);
+  vi.stubGlobal('addEventListener', () => undefined);
   vi.stubGlobal('indexedDB', {
     open() {
       const opening = { onupgradeneeded: (): void => undefined };
