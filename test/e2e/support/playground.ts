@@ -118,8 +118,8 @@ export async function writeUntilCommitted(page: Page, value: string): Promise<vo
 export async function reloadPage(page: Page): Promise<void> {
   // The new page pauses its cluster itself, because time would pass until a command of the test arrives.
   await page.addInitScript(() => {
-    if (sessionStorage.getItem('pauses') === null) return;
-    sessionStorage.removeItem('pauses');
+    if (window.name !== 'pauses') return;
+    window.name = '';
     let shown: ClusterControl | undefined;
     Object.defineProperty(globalThis, 'whitewater', {
       get: () => shown,
@@ -129,7 +129,8 @@ export async function reloadPage(page: Page): Promise<void> {
       },
     });
   });
-  await page.evaluate(() => sessionStorage.setItem('pauses', ''));
+  // The name of a window survives a reload, also where the storage is blocked.
+  await page.evaluate(() => (window.name = 'pauses'));
   await page.reload();
   await waitForScripting(page);
   await page.evaluate(() => whitewater.pause());
