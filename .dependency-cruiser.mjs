@@ -86,7 +86,7 @@ const folders = {
       'src/adapter/protocol',
       ...simulator,
     ],
-    packages: ['@noble/ed25519', '@noble/hashes', 'comlink', 'idb-keyval', 'valibot'],
+    packages: ['@noble/ciphers', '@noble/ed25519', '@noble/hashes', 'comlink', 'fflate', 'idb-keyval', 'valibot'],
   },
   'src/play/narration': {
     folders: ['src/play/account', 'src/play/control', 'src/core/timeline', 'src/core/kv', 'src/core/raft'],

@@ -16,6 +16,7 @@ export const KNOWN_FILES = [
   'handed-in.link',
   'browser-storage.json',
   'moves-storage.json',
+  'recording.json',
   'runs-storage.json',
   'tab-storage.json',
 ] as const;
@@ -65,6 +66,13 @@ interface Expected {
   readonly earlierCode: readonly string[];
   /** The content of `runs-storage.json`. */
   readonly savedRuns: { readonly names: readonly string[]; readonly first: object };
+  /** The content of `recording.json`. `actions` are the types of its actions. */
+  readonly recording: {
+    readonly token: string;
+    readonly events: number;
+    readonly actions: string;
+    readonly keys: Keys;
+  };
   /** For each run, link or report, the events of its replay. */
   readonly replays?: Readonly<Record<string, { readonly events: number; readonly sha256: string }>>;
   /** For each file, fields that `whitewater check --json` prints. */

@@ -98,7 +98,7 @@ export class Timeline {
   /** The history of the whole run, with what is known of dropped events. */
   readonly outline: Outline;
   readonly archive: Archive;
-  /** Set for the result of {@link readWhole}: heartbeats are complete only after this moment. */
+  /** Set for the result of {@link readWhole}, and for a restored recording: heartbeats are complete only after this moment. */
   thinnedUntilUs: number | undefined;
   /** Read it with `requestsOf`. */
   requests = Timeline.createRequestIndex?.();
@@ -206,7 +206,7 @@ export class Timeline {
     const { start } = this.archive;
     const whole = new Timeline(this.config, { maxEvents: Number.MAX_SAFE_INTEGER, start });
     whole.requests = undefined;
-    whole.thinnedUntilUs = this.#blocks[0].beforeUs;
+    whole.thinnedUntilUs = Math.max(this.#blocks[0].beforeUs, this.thinnedUntilUs ?? 0);
     // The checks of the result cannot find these again.
     for (const violation of this.outline.violations) {
       if (violation.index < start.index) whole.outline.addViolation(violation);

@@ -38,6 +38,6 @@ export type ClusterUpdate =
       readonly level: 'info' | 'problem';
       readonly message: string;
       readonly cause?: ClusterNoticeCause;
-      /** The timeline of a real cluster that was replaced. Nothing else keeps it. */
+      /** A timeline of a real cluster that has ended. The page offers no other way to it. */
       readonly formerTimeline?: Timeline;
     };

@@ -1,5 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { Room } from '../../adapter/hosted/room.ts';
+import { steps } from '../support/tour-steps.ts';
 import { describeInEngines, PHONE, withoutTrust } from './engines.ts';
 import { goBack, leaveForManual } from './navigation.ts';
 
@@ -16,6 +17,17 @@ const ownNode = `globalThis.whitewater?.status().then(({ nodes, clock }) => node
 /** A page that was too busy for its connections gives another reason. */
 const unreached = `whitewater.events().then((events) => events.flatMap(({ event: { action } }) =>
   action?.type === 'crash' && action.node !== 'n1' && action.reason.includes('cannot be reached') ? action.reason : []))`;
+
+const submitted = `whitewater.events().then((events) =>
+  events.flatMap(({ event }) => (event.type === 'request-submitted' ? event.requestId : [])))`;
+
+const lastStoredMs = `new Promise((resolve) => {
+  indexedDB.open('whitewater/recordings').onsuccess = ({ target: { result: database } }) => {
+    const reading = database.transaction('recordings').objectStore('recordings').getAll(IDBKeyRange.bound('head/', 'head0'));
+    reading.onsuccess = () => resolve(reading.result[0]?.savedMs ?? 0);
+    database.close();
+  };
+})`;
 
 describeInEngines((open) => {
   it('a paused node keeps neither the page nor its node from the others, and is noticed when it resumes', async () => {
@@ -71,6 +83,35 @@ describeInEngines((open) => {
     await tab.reload();
     await room.runUntilDone('lectern', 'put', 'y', '6');
     await tab.poll(ownNode).toMatchObject({ id, store: { x: '5', y: '6' } });
+    await tab.expectNoErrors();
+  });
+
+  it.each([
+    ['on this machine', (address: string) => address],
+    ['over plain HTTP', withoutTrust],
+  ])('a reload %s keeps the timeline, and the report has all of it', async (_, addressOf) => {
+    const room = await host('--nodes', '3');
+    const tab = await open(addressOf(room.invitation));
+    await tab.pressButton('Only watch');
+    await tab.poll(`whitewater.set('x', '5').then(({ type }) => type)`).toBe('committed');
+    await tab.script(`await whitewater.kill('n3');`);
+    await tab.poll(statuses).toBe('up,up,down');
+    const killedMs = await tab.evaluate('Date.now()');
+    // The recording is two seconds behind at most.
+    await tab.poll(lastStoredMs).toBeGreaterThan(Number(killedMs) + 2_000);
+    await tab.reload();
+
+    await tab.poll(statuses).toBe('up,up,down');
+    await tab.script(`await whitewater.revive('n3');`);
+    await tab.poll(`whitewater.set('y', '6').then(({ type }) => type)`).toBe('committed');
+    await tab.expectKeys({ x: '5', y: '6' }, 3);
+    const requestIds = (await tab.evaluate(submitted)) as string[];
+    expect(requestIds).toEqual(requestIds.map((_id, place) => `r${place + 1}`));
+    await steps['Export the timeline.'](tab);
+    const report = await tab.saveReport();
+    expect(/<title>[^<]*/.exec(report)?.[0]).toContain('was killed');
+    const phrases = ['set x to 5', 'Kill n3', 'reloaded or left, and has no later events of n1', 'set y to 6'];
+    expect(phrases.filter((phrase) => !report.includes(phrase))).toEqual([]);
     await tab.expectNoErrors();
   });
 

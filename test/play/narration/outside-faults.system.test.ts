@@ -118,7 +118,7 @@ describe('The outage of a fault from outside', () => {
     const action = { type: 'crash', node: 'n1', reason: 'Silent.', isUnreachable: true } as const;
     const loss: TimelineEvent = { atUs: run.shownUs, actor: 'cluster', event: { type: 'action', action } };
     const text = write(show([...hideFault(run), loss], run), 'markdown');
-    expect(text).toContain('n1 did not answer.');
+    expect(text).toContain('The page did not hear n1.');
     expect(text).toContain('The page can take several seconds to notice a silence');
   });
 

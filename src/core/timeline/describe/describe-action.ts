@@ -196,7 +196,7 @@ const effects: { readonly [Type in Action['type']]: (action: ActionByType[Type])
   'power-return': () => 'The nodes that are down start again from their disks.',
   crash: ({ isUnreachable }) =>
     isUnreachable === true
-      ? 'The node does not answer. It may be down, or only cut off from this page.'
+      ? 'The page does not hear the node. It may be down, or keep running.'
       : 'The program of the node or its machine failed, so the node stopped.',
 };
 

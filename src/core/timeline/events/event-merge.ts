@@ -37,9 +37,14 @@ export class EventMerge {
   readonly #inFlight = new Map<string, { readonly link: string; readonly atUs: number }>();
   /** The average latency of each link, microseconds. */
   readonly #latencyUs = new Map<string, number>();
-  #last: { readonly atUs: number; readonly rank: number } = { atUs: 0, rank: -2 };
+  #last: { readonly atUs: number; readonly rank: number };
   #size = 0;
   #revision = 0;
+
+  /** For a timeline that has events already, `afterUs` is the time of the last one. */
+  constructor(afterUs?: number) {
+    this.#last = afterUs === undefined ? { atUs: 0, rank: -2 } : { atUs: afterUs, rank: Infinity };
+  }
 
   /** How many events wait. */
   get size(): number {

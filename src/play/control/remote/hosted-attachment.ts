@@ -4,6 +4,7 @@ import { errorMessage } from '../../../core/base/errors.ts';
 import { listed } from '../../../core/base/text.ts';
 import { paceOf } from '../../../core/driver/hosted-config.ts';
 import type { NodeId } from '../../../core/raft/types.ts';
+import { isSameData } from '../../../core/timeline/run/world.ts';
 import { ClusterError } from '../cluster-error.ts';
 import { type HostedLink, isRefusal, type Seat } from './hosted-link.ts';
 import type { RemoteMember } from './remote-member.ts';
@@ -41,7 +42,8 @@ export class HostedAttachment {
   #deletion: Promise<void> | undefined;
   readonly #options: HostedAttachmentOptions;
   readonly #cluster: string;
-  #isSlowMotion = false;
+  /** As the timeline has it. */
+  #isSlowMotion: boolean;
   #timer: ReturnType<typeof setTimeout> | undefined;
   #isClosed = false;
 
@@ -49,6 +51,8 @@ export class HostedAttachment {
     const { link } = options;
     this.#options = options;
     this.#cluster = link.introduction.cluster;
+    this.#isSlowMotion = isSameData(options.nodes.world?.newTiming, paceOf(true, link.introduction.config).timing);
+    if (this.#isSlowMotion) options.member?.setSlowMotion(true);
     link.onRejoin = () => options.nodes.noteRejoin();
     link.onState = (state) => this.#follow(state);
     for (const state of link.states) this.#follow(state);

@@ -33,7 +33,9 @@ import { formatInvitation } from '../../../adapter/protocol/hosted/invitation.ts
 import { HostedAttachment, type SeatMemory } from './hosted-attachment.ts';
 import type { HostedLink } from './hosted-link.ts';
 import { commitChange, UncommittedError } from './commit-change.ts';
-import { EventMerge } from '../../../core/timeline/events/event-merge.ts';
+import { TimelineFeed } from './recording/timeline-feed.ts';
+import { PageRecording } from './recording/page-recording.ts';
+import type { RecordingStore } from './recording/recording-store.ts';
 import { RemoteClerk } from './remote-clerk.ts';
 import { createNonce } from '../../../adapter/protocol/attach-protocol.ts';
 import { describeChange } from '../../../core/timeline/describe/describe-membership.ts';
@@ -59,6 +61,8 @@ export interface RemoteClusterOptions {
   /** Set for a cluster of `whitewater host`. The cluster closes it. */
   readonly link?: HostedLink | undefined;
   readonly seats?: SeatMemory;
+  /** Keeps the timeline across a reload. Left out: nothing is stored. */
+  readonly recordings?: RecordingStore;
   /** Draws the name of that node, from 0 to below 1. By default `Math.random`. */
   readonly random?: () => number;
 }
@@ -83,6 +87,8 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
   protected undoStack = new UndoStack();
   protected readonly requestIds = new RequestIds();
   readonly #options: RemoteClusterOptions;
+  readonly #recording: PageRecording;
+  #feed = new TimelineFeed();
   #nodes: RemoteNodes;
   #rates = new RateMeter();
   #attachment: Attachment | undefined;
@@ -95,7 +101,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
   #isClosed = false;
   /** A problem for the first listener. */
   #problem: string | undefined;
-  /** The notices of replacements wait while the page shows a file. */
+  /** Notices about the timeline wait while the page attaches, or shows a file. */
   readonly #unreadNotices: ClusterUpdate[] = [];
   #listenerCount = 0;
   /** The last command or undo that can have several actions, and the id that they share. */
@@ -103,13 +109,17 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
   /** The last change of members that has no inverse. Undo stops there, because earlier steps were meant for other members. */
   #finalChange: string | undefined;
 
-  private constructor(options: RemoteClusterOptions, merge: EventMerge) {
+  private constructor(options: RemoteClusterOptions) {
     super();
+    const { recordings: store, token, link, nowUs } = options;
+    const tell = (notice: ClusterUpdate): void => this.#tell(notice);
     this.#options = options;
-    this.#nodes = this.#connect(options.address, merge);
+    this.#recording = new PageRecording({ store, token, isHosted: link !== undefined, nowUs, tell });
+    this.#nodes = this.#connect(options.address, this.#feed);
   }
 
-  #connect(address: string, merge: EventMerge): RemoteNodes {
+  #connect(address: string, feed: TimelineFeed): RemoteNodes {
+    const { continued } = feed;
     const { token, openSocket, nowUs, link } = this.#options;
     const hasParent = (node: NodeId): boolean =>
       link?.states.some(({ processes }) => processes.some((process) => process.node === node)) === true;
@@ -121,7 +131,8 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
       isAloneWithout: (node) => link?.isAlone === true && !hasParent(node),
       openSocket,
       nowUs,
-      onEvents: (stream, events) => merge.add(stream, events),
+      past: continued && { originUs: continued.claimed.head.originUs, view: continued.restored.timeline.view },
+      onEvents: (stream, events) => feed.add(stream, events),
       onReply: (from, { messageId, requestId, outcome, answeredBy }) => {
         const { clerk, load } = this.#attached;
         (load.clerkOf(requestId) ?? clerk).receive(from, messageId, {
@@ -140,18 +151,34 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
 
   /** Attaches to a cluster by any of its nodes. Rejects with a {@link ClusterError} if that fails. */
   static async attach(options: RemoteClusterOptions): Promise<RemoteCluster> {
-    const merge = new EventMerge();
-    const cluster = new RemoteCluster(options, merge);
+    const cluster = new RemoteCluster(options);
     try {
-      cluster.#start(await cluster.#nodes.introduction, merge, options.clientName);
+      cluster.#start(await cluster.#introduce(), options.clientName);
       await cluster.#nodes.waitForConnections();
       await cluster.#restartMember();
       return cluster;
     } catch (error) {
       cluster.#nodes.close();
       options.link?.close();
+      void cluster.#feed.recorder.close();
       throw error;
     }
+  }
+
+  /** Only its introduction tells which cluster it is. To continue a recording of it, the page connects again, with that origin of time. */
+  async #introduce(): Promise<ClusterIntroduction> {
+    const introduction = await this.#nodes.introduction;
+    const continued = await this.#recording.find(this.#nodes, introduction);
+    if (continued === undefined) return introduction;
+    this.#nodes.close();
+    this.#feed = new TimelineFeed(continued);
+    this.#nodes = this.#connect(this.#options.address, this.#feed);
+    await this.#nodes.introduction.catch((error: unknown) => {
+      continued.claimed.release();
+      throw error;
+    });
+    for (const requestId of continued.restored.requestIds) this.requestIds.add(requestId);
+    return { ...introduction, config: continued.restored.timeline.config };
   }
 
   async join(voter: boolean, name = ''): Promise<NodeId> {
@@ -283,6 +310,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     this.#attached.hosted?.close();
     await this.#attached.member?.stop();
     this.#nodes.close();
+    void this.#feed.recorder.close();
     this.close();
   }
 
@@ -400,14 +428,17 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
 
   // --- Events and requests -------------------------------------------------------------------------------------------
 
-  #start(introduction: ClusterIntroduction, merge: EventMerge, clientName: string): void {
+  #start(introduction: ClusterIntroduction, clientName: string): void {
     const { nowUs, frames, members, random, link, seats } = this.#options;
     const { config } = introduction;
-    const timeline = new Timeline(config, { termHues: huesByNumber });
+    const feed = this.#feed;
+    const { restored, claimed } = feed.continued ?? {};
+    const timeline = restored?.timeline ?? new Timeline(config, { termHues: huesByNumber });
     const sinceUs = (): number => nowUs() - this.#nodes.startedUs;
     const view = new RemoteView({
       timeline,
-      merge,
+      merge: feed.merge,
+      outages: restored?.outages,
       nowUs: sinceUs,
       findCompleteUs: () => this.#nodes.findCompleteUs(),
       onShown: (events) => this.#onShown(events),
@@ -426,13 +457,14 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
         nowUs: sinceUs,
         send: (to, messageId, message) => this.#nodes.send(to, { type: 'request', messageId, message }),
         emit: (event, lastAttempt) => {
-          view.merge.add(client, [{ atUs: sinceUs(), actor: client, event, ...(lastAttempt && { lastAttempt }) }]);
+          feed.add(client, [{ atUs: sinceUs(), actor: client, event, ...(lastAttempt && { lastAttempt }) }]);
           // At once, because the caller need not wait for the screen.
           if (event.type === 'request-ended') this.requests.end(event.requestId, event.outcome);
         },
       });
     const clerk = createClerk('c1', clientName);
-    const load = new RemoteLoad((client) => createClerk(client, `${clientName}.${client}`), sinceUs);
+    const incarnation = (claimed?.head.attachments ?? 0) + 1;
+    const load = new RemoteLoad((client) => createClerk(client, `${clientName}.${client}`), sinceUs, incarnation);
     const onFailure = (message: string): void => this.notify('problem', message);
     const member =
       members &&
@@ -453,6 +485,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     const hosted = link && new HostedAttachment({ link, nodes: this.#nodes, member, seats, onDataLost, onProblem });
     const dispatcher = new RemoteActionDispatcher(this.#nodes, { hosted: link, member: () => member });
     this.#attachment = { introduction, timeline, view, dispatcher, clerk, load, member, hosted };
+    this.#recording.start(feed, this.#nodes, introduction);
     this.#stopFrames = frames(() => {
       view.frame();
       this.emitClock();
@@ -462,8 +495,8 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
   /** If the new cluster does not answer, the former connections find it again. */
   async #followReplacement(address: string): Promise<void> {
     if (this.#successor !== undefined) return;
-    const merge = new EventMerge();
-    const nodes = this.#connect(address, merge);
+    const feed = new TimelineFeed();
+    const nodes = this.#connect(address, feed);
     this.#successor = nodes;
     const introduction = await nodes.introduction.catch(() => undefined);
     this.#successor = undefined;
@@ -475,11 +508,16 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     const { breakpoints } = this.#attached.view;
     const notice = this.#endReplaced();
     this.#nodes = nodes;
+    this.#feed = feed;
     this.#replacementCount += 1;
     // A restored cluster can know the former client, and would take new requests for its retries.
-    this.#start(introduction, merge, `${this.#options.clientName}-${this.#replacementCount}`);
+    this.#start(introduction, `${this.#options.clientName}-${this.#replacementCount}`);
     this.#attached.view.breakpoints = breakpoints;
     this.emit(this.started);
+    this.#tell(notice);
+  }
+
+  #tell(notice: ClusterUpdate): void {
     if (this.#listenerCount === 0) this.#unreadNotices.push(notice);
     else this.emit(notice);
   }
@@ -498,6 +536,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     clerk.close();
     load.close();
     this.#nodes.close();
+    void this.#feed.recorder.close();
     member?.stop().catch((error: unknown) => this.notify('problem', errorMessage(error)));
     this.requests.abandon(`${REPLACED}, so the outcome is unknown.`);
     this.undoStack = new UndoStack();

@@ -15,10 +15,13 @@ interface LoadClient {
 export class RemoteLoad {
   readonly #createClerk: (client: ActorId) => RemoteClerk;
   readonly #nowUs: () => number;
+  readonly #incarnation: number;
   readonly #clients = new Map<ActorId, LoadClient>();
   #timer: ReturnType<typeof setInterval> | undefined;
 
-  constructor(createClerk: (client: ActorId) => RemoteClerk, nowUs: () => number) {
+  /** `incarnation` is part of each request's id. */
+  constructor(createClerk: (client: ActorId) => RemoteClerk, nowUs: () => number, incarnation: number) {
+    this.#incarnation = incarnation;
     this.#createClerk = createClerk;
     this.#nowUs = nowUs;
   }
@@ -35,7 +38,10 @@ export class RemoteLoad {
   setLoad(load: Load | undefined): void {
     for (const client of loadClients(load)) {
       if (this.#clients.has(client)) continue;
-      this.#clients.set(client, { clerk: this.#createClerk(client), generator: new LoadGenerator(0, client, 1) });
+      this.#clients.set(client, {
+        clerk: this.#createClerk(client),
+        generator: new LoadGenerator(0, client, this.#incarnation),
+      });
     }
     const nowUs = this.#nowUs();
     for (const { generator } of this.#clients.values()) generator.setLoad(nowUs, load);

@@ -52,6 +52,7 @@ export class RemoteNodes {
   #rejectIntroduction: (error: Error) => void = () => undefined;
   /** Whether a node has proved that it knows the token. */
   #hasProof = false;
+  #isIntroduced = false;
 
   constructor(options: RemoteNodesOptions) {
     this.#options = options;
@@ -69,10 +70,17 @@ export class RemoteNodes {
     this.#otherTabs = new OtherTabs(known, connections, this.#cuts, this.#sender, this.#ownTab);
     this.#intake = new EventIntake(options, known, this.#liveness, this.#otherTabs, this.#cuts, this.#sender);
     this.introduction = new Promise((resolve, reject) => {
-      this.#resolveIntroduction = resolve;
+      this.#resolveIntroduction = (introduction) => {
+        this.#isIntroduced = true;
+        resolve(introduction);
+      };
       this.#rejectIntroduction = reject;
     });
-    const { hosted } = options;
+    const { hosted, past } = options;
+    if (past !== undefined) {
+      this.#cuts.resume(past.view.world.cuts, past.originUs + past.view.atUs);
+      known.resume(past.view);
+    }
     this.#firstConnection = hosted === undefined ? this.#connect([options.address], undefined) : undefined;
     if (hosted === undefined) return;
     known.start(hosted.config);
@@ -181,6 +189,7 @@ export class RemoteNodes {
 
   /** Call when the worker of this page starts its node. Returns the cuts that the node gets. */
   handleOwnStart(node: NodeId): readonly DirectedLink[] {
+    this.#known.settleQualities(node);
     // A new node holds no cut, and so needs no heal.
     const { cuts, heals } = this.#cuts.handleReturn(node, Infinity);
     this.#cuts.dropWishes({ type: 'heal', links: heals });
@@ -288,14 +297,17 @@ export class RemoteNodes {
       watch: this.#contact.watch,
       isWorthDialling: () => this.#liveness.mayRun(connection.node ?? expected ?? ''),
       onCurrent: () => this.#contact.noteCurrent(connection.node),
-      onReported: () => this.#sender.restore(connection.node ?? '', connection.attachedUs),
+      onReported: () => {
+        this.#known.settleQualities(connection.node ?? '');
+        this.#sender.restore(connection.node ?? '', connection.attachedUs);
+      },
       onBadFrame: report,
       onFrame: (frame) => {
         if (!this.#connections.isClosed) this.#handleFrame(connection, expected, frame);
       },
       onLost: (reason) => this.#handleLoss(connection, expected, reason),
       onRejected: (reason, needsToken) => {
-        if (this.world === undefined) this.#rejectIntroduction(new (needsToken ? TokenError : ClusterError)(reason));
+        if (!this.#isIntroduced) this.#rejectIntroduction(new (needsToken ? TokenError : ClusterError)(reason));
         // Its host has started over, which the parent process tells.
         else if (needsToken && this.#options.hosted !== undefined) {
           this.#handleLoss(connection, expected, 'another cluster runs there');
@@ -311,7 +323,7 @@ export class RemoteNodes {
 
   #handleLoss(connection: NodeConnection, expected: NodeId | undefined, reason: string): void {
     const node = connection.node ?? expected;
-    if (this.world === undefined) {
+    if (!this.#isIntroduced) {
       connection.close();
       const message = `No node of a cluster can be reached at ${connection.address}: ${reason}.`;
       return this.#rejectIntroduction(new (connection.hasOpened ? ClusterError : UnopenedError)(message));

@@ -20,7 +20,9 @@ const MAX_STEP_POLLS = 200;
 export interface RemoteViewOptions {
   readonly timeline: Timeline;
   readonly merge: EventMerge;
-  /** Microseconds since the page attached. */
+  /** For a timeline that has events already: the outages that have annotated them. */
+  readonly outages?: LiveOutages | undefined;
+  /** The present moment of the timeline. */
   readonly nowUs: () => number;
   /** Returns the time before which no more events are expected. The view never passes it. */
   readonly findCompleteUs: () => number;
@@ -43,7 +45,7 @@ export class RemoteView {
   readonly #options: RemoteViewOptions;
   readonly #playhead: Playhead;
   readonly #outages: LiveOutages;
-  #shownUs = 0;
+  #shownUs: number;
   /** The time of the last {@link catchUp}, until it is shown. */
   #wantedUs: number | undefined;
   #preview: { readonly revision: number; readonly view: View } | undefined;
@@ -52,7 +54,8 @@ export class RemoteView {
   constructor(options: RemoteViewOptions) {
     this.#options = options;
     this.merge = options.merge;
-    this.#outages = new LiveOutages(options.timeline.config);
+    this.#outages = options.outages ?? new LiveOutages(options.timeline.config);
+    this.#shownUs = options.timeline.view.atUs;
     this.#playhead = new Playhead(options.timeline);
     this.#lastFrameUs = options.nowUs();
   }
@@ -62,7 +65,7 @@ export class RemoteView {
     return this.playing && this.speed >= 1 ? this.#options.timeline.view.world : undefined;
   }
 
-  /** The time that is shown, microseconds since the page attached. */
+  /** The moment of the timeline that is shown. */
   get shownUs(): number {
     return this.#shownUs;
   }

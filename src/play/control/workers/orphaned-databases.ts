@@ -1,6 +1,7 @@
 import { promisifyRequest } from 'idb-keyval';
 import { takeLock } from '../browser/locks.ts';
 import { transact } from '../browser/transaction.ts';
+import { loadChunk } from '../load-chunk.ts';
 import { deleteDatabase, lockOfCluster } from './node-database.ts';
 
 /** The database of a node, or its backup. The group is the name of the cluster. */
@@ -19,6 +20,11 @@ export async function deleteOrphans(): Promise<void> {
   // The list comes first: pages claim a cluster before they create its databases, so every listed one in use is
   // claimed.
   const names = (await indexedDB.databases()).flatMap(({ name }) => name ?? []);
+  // A page that attaches to a real cluster does this too, but may never do so again.
+  if (names.includes('whitewater/recordings')) {
+    const { deleteExpiredRecordings } = await loadChunk(import('../remote/recording/browser-recordings.ts'));
+    await deleteExpiredRecordings();
+  }
   const claimed = names.flatMap((name) => CLAIM.exec(name)?.[1] ?? []);
   const clusters = new Map<string, string[]>(claimed.map((cluster) => [cluster, []]));
   for (const name of names) {

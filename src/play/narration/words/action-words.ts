@@ -43,7 +43,7 @@ export const actionWords: Wordings<ActionFact['type']> = {
     long({ action, harm }, source) {
       if (action.type !== 'crash') return harm && tellHarm(harm, source);
       if (action.isUnreachable !== true) return action.reason;
-      return `${nameNode(source, action.node)} did not answer.`;
+      return `The page did not hear ${nameNode(source, action.node)}.`;
     },
     together(facts, last, source) {
       const harm = facts.find((fact) => fact.harm?.reach === 'stopped')?.harm ?? last.harm;
@@ -57,7 +57,7 @@ export const actionWords: Wordings<ActionFact['type']> = {
       ) {
         return undefined;
       }
-      return `${listNodes(source, [...new Set(silent)], 5)} did not answer.`;
+      return `The page did not hear ${listNodes(source, [...new Set(silent)], 5)}.`;
     },
   },
   'open-links': {

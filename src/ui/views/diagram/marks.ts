@@ -142,7 +142,7 @@ export function describeMarkedAction({
   // The election timers may have been stopped, and then none runs out.
   if (action.type === 'time-out-now') return `Start election on ${action.node}`;
   return action.type === 'crash'
-    ? `${action.node} does not answer`
+    ? `${action.node} is not heard`
     : capitalize(describeBriefly(action, before && { world: before, atUs }));
 }
 

@@ -43,7 +43,7 @@ it('calls lost and regained contact neither a crash nor a revival', () => {
   timeline.append(actions.map((action) => ({ atUs: 0, actor: 'world', event: { type: 'action', action } })));
   const marks = timeline.outline.actions;
   // A page that has just opened cannot know when a node stopped answering.
-  expect(marks.map(nameMark)[0]).toBe('n1 does not answer');
+  expect(marks.map(nameMark)[0]).toBe('n1 is not heard');
   expect(marks.slice(3).map(nameMark)).toEqual(['n1 answers again', 'n2 answers again', 'Revive n3']);
   expect(nameMarks(marks).map(({ name }) => name)).toEqual(['2 actions', '2 lost contacts', '2 reconnections']);
 });

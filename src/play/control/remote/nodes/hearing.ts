@@ -49,6 +49,13 @@ export class Hearing {
     }
   }
 
+  /** Goes on after a stored recording with these nodes. `hasBegun`: it has such a record. */
+  resume(hasBegun: boolean, nodes: readonly NodeId[], nowUs: number): void {
+    this.#hasBegun = hasBegun;
+    this.#isKept = hasBegun;
+    for (const node of nodes) this.noteAdded(node, nowUs);
+  }
+
   noteEvents(node: NodeId, events: readonly TimelineEvent[]): void {
     for (const { event } of events) {
       this.#isKept ||= event.type === 'timer-set';

@@ -3,6 +3,8 @@ import type { NodeId } from '../../../../core/raft/types.ts';
 import { type Action, type DirectedLink, isProcessAction } from '../../../../core/timeline/run/action.ts';
 import type { ActionEvent, OpenReason, TimelineEvent } from '../../../../core/timeline/events/event.ts';
 import type { RunConfig } from '../../../../core/timeline/run/run.ts';
+import { linkKey, linksOfKeys, notLate } from '../../../../core/timeline/run/links.ts';
+import type { View } from '../../../../core/timeline/view/view.ts';
 import { validateAction } from '../../../../core/timeline/input/validate-action.ts';
 import {
   changeWorld,
@@ -23,7 +25,7 @@ function isStop(action: Action): action is Extract<Action, { readonly type: 'kil
 
 /** The processes and links of a real cluster, as far as the page knows them. */
 export class KnownWorld {
-  /** When the page attached, microseconds since 1970. */
+  /** The moment 0 of the timeline, microseconds since 1970. */
   readonly startedUs: number;
   readonly hearing: Hearing;
   /** Called after a node has stopped or become unreachable. */
@@ -32,11 +34,13 @@ export class KnownWorld {
   readonly #initialState = new InitialState();
   /** The tag of each node's change of address, until the node returns. */
   readonly #moves = new Map<NodeId, CommandTag>();
+  /** The links with a quality of their own in a stored recording, until their senders report them. */
+  readonly #doubtedLinks = new Set<string>();
   readonly #options: RemoteNodesOptions;
 
   constructor(options: RemoteNodesOptions) {
     this.#options = options;
-    this.startedUs = options.nowUs();
+    this.startedUs = options.past?.originUs ?? options.nowUs();
     this.hearing = new Hearing(options.onEvents);
   }
 
@@ -55,6 +59,30 @@ export class KnownWorld {
     this.#world ??= initialWorld(config);
   }
 
+  /** Goes on after a stored recording. The page has lost all nodes at its end, and finds them again as it does after a sleep. */
+  resume({ world, atUs, hasHearing }: View): void {
+    this.#world = world;
+    this.hearing.resume(hasHearing === true, world.nodes, this.nowUs());
+    for (const key of Object.keys(world.linkQualities)) this.#doubtedLinks.add(key);
+    const running = world.nodes.filter((node) => world.machines[node]?.status !== 'down');
+    const actions: Action[] = running.map((node) => {
+      const reason = `This page was reloaded or left, and has no later events of ${node}.`;
+      return { type: 'crash', node, reason, isUnreachable: true };
+    });
+    if (world.load !== undefined) actions.unshift({ type: 'set-load' });
+    for (const action of actions) this.#apply({ type: 'action', action }, atUs + 1);
+  }
+
+  /** Call when a node has reported all faults of its links. Those of a stored recording may have ended meanwhile. */
+  settleQualities(node: NodeId): void {
+    const links = linksOfKeys([...this.#doubtedLinks]).filter(({ from }) => from === node);
+    for (const { from, to } of links) this.#doubtedLinks.delete(linkKey(from, to));
+    if (this.#world === undefined || links.length === 0) return;
+    const quality = { reordering: notLate, replay: notLate, ...this.#world.network };
+    const action = { type: 'set-links', links, quality } as const;
+    if (validateAction(this.#world, action).possible) this.#apply({ type: 'action', action, isInitial: true });
+  }
+
   /** The present moment of the timeline. */
   nowUs(): number {
     return this.#options.nowUs() - this.startedUs;
@@ -68,9 +96,7 @@ export class KnownWorld {
       undefined,
       action.type === 'revive' ? this.#endMove(action.node, command) : command,
     );
-    this.#followHearing(action, atUs);
-    this.#world = changeWorld(this.#world, action, atUs);
-    this.#options.onEvents('cluster', [{ atUs, actor: 'cluster', event }]);
+    this.#apply(event, atUs);
     // The page misses the events of a started node until it connects. That matters once the node can have won an election.
     const isUnheard = action.type === 'revive' && this.nowUs() - atUs >= this.firstElectionUs;
     if (isUnheard) this.hearing.noteUnheardStart(action.node, atUs);
@@ -79,10 +105,14 @@ export class KnownWorld {
 
   /** Opens links that are shown as cut, although the page has heard of no heal. */
   recordOpenLinks(links: readonly DirectedLink[], openReason: OpenReason): void {
+    this.#apply({ type: 'action', action: { type: 'heal', links }, openReason });
+  }
+
+  #apply(event: ActionEvent, atUs = this.nowUs()): void {
     if (this.#world === undefined) return;
-    const [action, atUs] = [{ type: 'heal', links } as const, this.nowUs()];
-    this.#world = changeWorld(this.#world, action, atUs);
-    this.#options.onEvents('cluster', [{ atUs, actor: 'cluster', event: { type: 'action', action, openReason } }]);
+    this.#followHearing(event.action, atUs);
+    this.#world = changeWorld(this.#world, event.action, atUs);
+    this.#options.onEvents('cluster', [{ atUs, actor: 'cluster', event }]);
   }
 
   /** A machine announces the new address of its node, and then restarts the node there. A paused node restarts when it is resumed. */
@@ -108,6 +138,8 @@ export class KnownWorld {
     if (this.#world === undefined) return false;
     // This page has recorded its own commands already.
     if (isProcessAction(action) && !validateAction(this.#world, action).possible) return false;
+    const confirmed = action.type === 'set-links' ? action.links : undefined;
+    for (const { from, to } of confirmed ?? []) this.#doubtedLinks.delete(linkKey(from, to));
     this.#followHearing(action, this.nowUs());
     this.#world = changeWorld(this.#world, action, this.nowUs());
     if (isStop(action)) this.onStop();

@@ -43,6 +43,11 @@ export class LinkCuts {
     known.onStop = () => this.settle();
   }
 
+  /** Takes the cuts of a stored recording. They are shown until their senders report, and never sent, because anyone can have healed them. */
+  resume(cuts: ReadonlySet<string>, heldUs: number): void {
+    for (const link of linksOfKeys([...cuts])) this.#set(link, { heldUs, isOutdated: true });
+  }
+
   /** The links as people have asked for them, as if each waiting heal had arrived. */
   withWaitingHeals(world: World): World {
     const links = this.#list().filter((link) => this.#get(link).wish?.type === 'heal');

@@ -1,6 +1,7 @@
 import type { NodeId } from '../../../../core/raft/types.ts';
 import type { TimelineEvent } from '../../../../core/timeline/events/event.ts';
 import type { RunConfig } from '../../../../core/timeline/run/run.ts';
+import type { View } from '../../../../core/timeline/view/view.ts';
 import type { UnsupportedCommands } from '../../../../adapter/protocol/attach-protocol.ts';
 import type { Frame } from '../../../../adapter/protocol/node-connection.ts';
 import type { OpenSocket } from '../../../../adapter/protocol/page-socket.ts';
@@ -19,6 +20,8 @@ export interface RemoteNodesOptions {
   readonly openSocket: OpenSocket;
   /** The page's clock, microseconds since 1970. */
   readonly nowUs: () => number;
+  /** Set if the timeline goes on after a stored recording: its moment 0 on the page's clock, and the view at its end. */
+  readonly past?: { readonly originUs: number; readonly view: View } | undefined;
   /** Events of one node, or of `cluster`. Times are the page's, since `RemoteNodes.startedUs`. */
   readonly onEvents: (stream: string, events: readonly TimelineEvent[]) => void;
   readonly onReply: (from: NodeId, reply: Frame<'reply'>) => void;

@@ -37,6 +37,7 @@ export class PageContact {
     this.#known = known;
     this.#connections = connections;
     this.watch.subscribe((countedMs) => this.#handleWake(countedMs));
+    if (options.past !== undefined) this.#handleWake((known.nowUs() - options.past.view.atUs) / 1_000);
   }
 
   /** True while the page renews its connections after a sleep or a stall. */

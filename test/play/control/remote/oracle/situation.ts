@@ -23,6 +23,8 @@ export interface Situation {
   readonly troubles: readonly Trouble[];
   /** The node whose address the page opens. Left out: n1. */
   readonly entry?: NodeId;
+  /** The page is closed without notice at its start, and opened again at its end. */
+  readonly absence?: Span;
   /** How far the clocks of nodes are ahead of the page's. Left out: not at all. */
   readonly aheadMs?: Readonly<Record<NodeId, number>>;
 }

@@ -17,6 +17,7 @@ import type { Narrated } from '../../../../../src/play/narration/narrated.ts';
 import { createReport, type Report } from '../../../../../src/play/reports/report.ts';
 import { exportShown, shownOf } from '../../../../support/reopened.ts';
 import { finish } from '../../../../support/reported.ts';
+import { MemoryRecordings } from '../recording/memory-recordings.ts';
 import { FakeCluster } from './fake-cluster.ts';
 import { EPOCH_US } from './fake-node.ts';
 import type { Situation } from './situation.ts';
@@ -107,24 +108,38 @@ async function watchLive(
     }
     return work;
   };
-  const page = await passUntil(
-    RemoteCluster.attach({
-      address: `ws://${situation.entry ?? 'n1'}:1`,
-      openSocket: (url) => cluster.openSocket(url),
-      frames: (callback) => {
-        drawFrame = callback;
-        return () => (drawFrame = undefined);
-      },
-      nowUs: () => EPOCH_US + cluster.nowMs * 1_000,
-      clientName: 'page',
-    }),
-  );
+  const browser = new MemoryRecordings();
+  const problems: string[] = [];
+  const open = async (node: string) => {
+    const recordings = browser.openPage();
+    const opened = await passUntil(
+      RemoteCluster.attach({
+        address: `ws://${node}:1`,
+        openSocket: (url) => cluster.openSocket(url),
+        frames: (callback) => {
+          drawFrame = callback;
+          return () => (drawFrame = undefined);
+        },
+        nowUs: () => EPOCH_US + cluster.nowMs * 1_000,
+        clientName: 'page',
+        ...(situation.absence && { token: 'secret', recordings }),
+      }),
+    );
+    opened.subscribe((news) => news.type === 'notice' && news.level === 'problem' && problems.push(news.message));
+    return { page: opened, narrate: follow(opened), recordings };
+  };
+  let { page, narrate, recordings } = await open(situation.entry ?? 'n1');
+  let { absence } = situation;
   try {
-    const problems: string[] = [];
-    page.subscribe((update) => update.type === 'notice' && update.level === 'problem' && problems.push(update.message));
-    const narrate = follow(page);
     const headlines: Headline[] = [];
     while (cluster.nowMs < endMs) {
+      if (absence !== undefined && cluster.nowMs >= absence.fromMs) {
+        recordings.close();
+        await page.dispose();
+        await pass(Math.max(0, absence.toMs - cluster.nowMs));
+        ({ page, narrate, recordings } = await open(situation.entry ?? 'n1'));
+        absence = undefined;
+      }
       await pass(FRAME_MS);
       const narrated = narrate();
       shareEpisodes(narrated).advance(() => true);

@@ -1,0 +1,190 @@
+import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import type { TimelineEvent } from '../../../../../src/core/timeline/events/event.ts';
+import type { ClusterUpdate } from '../../../../../src/play/control/cluster-update.ts';
+import { RemoteCluster } from '../../../../../src/play/control/remote/remote-cluster.ts';
+import { exportShown, shownOf } from '../../../../support/reopened.ts';
+import { FakeCluster } from '../oracle/fake-cluster.ts';
+import { EPOCH_US } from '../oracle/fake-node.ts';
+import { TrueRun } from '../oracle/true-run.ts';
+import { MemoryRecordings, skipYields } from './memory-recordings.ts';
+
+const HOUR_MS = 3_600_000;
+
+beforeEach(() => {
+  vi.useFakeTimers();
+  skipYields();
+});
+afterEach(() => void vi.useRealTimers());
+
+/** A cluster of three that plays these steps, and a browser. Its nodes throw if a page sends them anything by itself. */
+function startLesson(play: (run: TrueRun) => void = () => undefined) {
+  const run = new TrueRun(1, { nodes: 3 });
+  play(run);
+  const cluster = new FakeCluster({ run, faults: 'commands', troubles: [] });
+  const browser = new MemoryRecordings();
+  const frames = new Set<(nowMs: number) => void>();
+  const pass = async (milliseconds: number, stepMs = 100): Promise<void> => {
+    for (let passedMs = 0; passedMs < milliseconds; passedMs += stepMs) {
+      cluster.advance(cluster.nowMs + stepMs);
+      for (const draw of frames) draw(performance.now());
+      await vi.advanceTimersByTimeAsync(0);
+    }
+  };
+  const open = async ({ token = 'secret', ownId }: { token?: string; ownId?: string | undefined } = {}) => {
+    const recordings = browser.openPage(ownId);
+    const attaching = RemoteCluster.attach({
+      address: `ws://${run.followers[0]}:1`,
+      token,
+      recordings,
+      openSocket: (url) => cluster.openSocket(url),
+      frames: (draw) => (frames.add(draw), () => void frames.delete(draw)),
+      nowUs: () => EPOCH_US + cluster.nowMs * 1_000,
+      clientName: 'page',
+    });
+    await pass(300, 5);
+    const page = await attaching;
+    onTestFinished(() => page.dispose());
+    const notices: Extract<ClusterUpdate, { type: 'notice' }>[] = [];
+    page.subscribe((update) => update.type === 'notice' && notices.push(update));
+    const { timeline } = shownOf(page);
+    /** Without notice, as a reload does. */
+    const close = (): Promise<void> => (recordings.close(), page.dispose());
+    return { page, notices, timeline, recordings, close, write: exportShown.bind(undefined, shownOf(page)) };
+  };
+  const age = (milliseconds: number): void => {
+    for (const one of browser.stored.values()) one.head = { ...one.head, savedMs: Date.now() - milliseconds };
+  };
+  return { run, browser, pass, open, age };
+}
+
+function failOver(run: TrueRun): void {
+  const { leader } = run;
+  run.act({ type: 'kill', node: leader });
+  run.wait(1_500);
+  run.act({ type: 'revive', node: leader });
+  run.settle(300);
+}
+
+const listActions = (events: readonly TimelineEvent[]): string[] =>
+  events.flatMap(({ event }) => (event.type === 'action' ? event.action.type : []));
+
+it('a reload keeps the start of a lesson without its old heartbeats, and its episode is told as before', async () => {
+  const { pass, open } = startLesson(failOver);
+  const first = await open();
+  await pass(45_000);
+  const episodeOf = (report: string) => /^#+ .*killed.*\n[^#]*/m.exec(report.slice(report.indexOf('\n')))?.[0];
+  const before = first.write('markdown');
+  await first.close();
+  await pass(1_000);
+  const second = await open();
+  await pass(1_000);
+
+  expect(second.timeline.view.leaderChanges).toEqual(first.timeline.view.leaderChanges);
+  expect(episodeOf(before)).toMatch(/was elected|won/);
+  expect(episodeOf(second.write('markdown'))).toBe(episodeOf(before));
+  const earlyUs = 14_000_000;
+  expect(second.timeline.indexAt(earlyUs)).toBeLessThan(first.timeline.indexAt(earlyUs) / 5);
+  expect(second.write('ndjson', { heartbeats: true })).toMatch(/Heartbeats are complete only from 1[45]\.\d+ s on/);
+  expect(second.timeline.view.atUs).toBeGreaterThan(47_000_000);
+  expect(second.notices).toEqual([]);
+});
+
+it('a paused view is stored up to the last two seconds, and a page that detaches loses nothing', async () => {
+  const { pass, open } = startLesson(failOver);
+  const first = await open();
+  void first.page.pause();
+  await pass(6_000);
+  expect(listActions(first.timeline.slice())).toEqual([]);
+  await first.close();
+  const second = await open();
+  const losses = (events: readonly TimelineEvent[]) =>
+    events.filter(({ event }) => event.type === 'action' && event.action.type === 'crash').map(({ atUs }) => atUs);
+  expect(listActions(second.timeline.slice()).slice(0, 2)).toEqual(['kill', 'revive']);
+  expect(losses(second.timeline.slice())[0]).toBeGreaterThan(4_300_000);
+
+  await pass(1_000);
+  const shownUs = second.timeline.view.atUs;
+  await second.page.dispose();
+  const third = await open();
+  expect(losses(third.timeline.slice()).at(-1)).toBeGreaterThan(shownUs);
+});
+
+it('a cut that was healed while the page was away is shown as open, and one that holds stays', async () => {
+  const { pass, open } = startLesson((run) => {
+    const links = [
+      { from: 'n1', to: 'n2' },
+      { from: 'n2', to: 'n3' },
+    ];
+    run.act({ type: 'cut', links });
+    run.wait(4_000);
+    run.act({ type: 'heal', links: links.slice(1) });
+  });
+  const first = await open();
+  await pass(3_000);
+  expect([...first.timeline.view.world.cuts]).toEqual(['n1>n2', 'n2>n3']);
+  await first.close();
+  await pass(3_000);
+  const second = await open();
+  await pass(2_000);
+  expect([...second.timeline.view.world.cuts]).toEqual(['n1>n2']);
+  const heals = second.timeline.slice().filter(({ event }) => event.type === 'action' && event.action.type === 'heal');
+  expect(heals).toMatchObject([{ event: { action: { links: [{ from: 'n2', to: 'n3' }] }, openReason: 'unknown' } }]);
+});
+
+it('two tabs write two recordings, each returns to its own, and a new tab takes the longer one', async () => {
+  const { pass, open, browser } = startLesson();
+  const first = await open();
+  await pass(5_000);
+  const second = await open();
+  await pass(1_000);
+  expect(browser.stored.size).toBe(2);
+  await Promise.all([first.close(), second.close()]);
+  const reloaded = await open({ ownId: second.recordings.ownId });
+  expect(reloaded.timeline.view.atUs).toBeLessThan(2_000_000);
+  await reloaded.close();
+  const later = await open();
+  expect(later.timeline.view.atUs).toBeGreaterThan(5_000_000);
+  expect([...first.notices, ...second.notices, ...reloaded.notices, ...later.notices]).toEqual([]);
+});
+
+it('after an hour the old timeline is offered, and after 30 days it is deleted, whatever its token', async () => {
+  const { pass, open, age, browser } = startLesson(failOver);
+  const first = await open();
+  await pass(5_000);
+  await first.close();
+  age(HOUR_MS + 1_000);
+  const second = await open();
+  await pass(1_000);
+  expect(listActions(second.timeline.slice())).not.toContain('kill');
+  expect(second.notices).toMatchObject([{ message: expect.stringMatching(/^A new timeline starts\./) as string }]);
+  expect(listActions(second.notices[0]?.formerTimeline?.slice() ?? [])).toEqual(['kill', 'revive']);
+  await second.close();
+
+  age(29 * 24 * HOUR_MS);
+  const stranger = await open({ token: 'another' });
+  await pass(1_000);
+  expect([stranger.notices, browser.stored.size]).toEqual([[], 3]);
+  await stranger.close();
+  age(31 * 24 * HOUR_MS);
+  await open({ token: '' });
+  expect(browser.stored.size).toBe(0);
+});
+
+it('without a token nothing is stored, and a full storage ends only the storing: the page says each once', async () => {
+  const { pass, open, browser } = startLesson();
+  const untokened = await open({ token: '' });
+  await pass(2_000);
+  expect(browser.stored.size).toBe(0);
+  expect(untokened.notices.map(({ message }) => message)).toEqual([
+    'Without a token, the browser does not store this timeline. Before a reload, save it with Share and export.',
+  ]);
+
+  const { notices, timeline } = await open();
+  await pass(1_000);
+  browser.failure = new DOMException('', 'QuotaExceededError');
+  await pass(3_000);
+  expect(notices.map(({ message }) => message)).toEqual([
+    'The browser’s storage is full. A reload loses the timeline from here on, so save it with Share and export.',
+  ]);
+  expect(timeline.view.atUs).toBeGreaterThan(4_000_000);
+});
