@@ -1,16 +1,11 @@
 import { exportTimeline, formatOf } from '../../play/reports/formats.ts';
-import { finishSteps } from '../../core/base/steps.ts';
 import type { Timeline } from '../../core/timeline/timeline.ts';
 import { download } from '../widgets/download.ts';
 
 /** Saves the timeline of a real cluster that is no longer shown, as a file that the page opens again. */
 export function saveRealTimeline(timeline: Timeline): void {
   const { extension, mediaType } = formatOf('ndjson');
-  const pieces = exportTimeline(finishSteps(timeline.readWhole()), {
-    format: 'ndjson',
-    seed: 0,
-    provenance: { origin: 'real' },
-  });
+  const pieces = exportTimeline(timeline, { format: 'ndjson', seed: 0, provenance: { origin: 'real' } });
   const texts = Array.from(pieces, ({ text }) => text);
   download(`whitewater-old-cluster.${extension}`, mediaType, texts);
 }

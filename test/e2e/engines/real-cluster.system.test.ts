@@ -1,6 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { Room } from '../../adapter/hosted/room.ts';
-import { steps } from '../support/tour-steps.ts';
 import { describeInEngines, PHONE, withoutTrust } from './engines.ts';
 import { goBack, leaveForManual } from './navigation.ts';
 
@@ -107,10 +106,11 @@ describeInEngines((open) => {
     await tab.expectKeys({ x: '5', y: '6' }, 3);
     const requestIds = (await tab.evaluate(submitted)) as string[];
     expect(requestIds).toEqual(requestIds.map((_id, place) => `r${place + 1}`));
-    await steps['Export the timeline.'](tab);
+    await tab.pressButton(/^Share/);
+    await tab.press('[role=tab]', /^Event timeline/);
     const report = await tab.saveReport();
     expect(/<title>[^<]*/.exec(report)?.[0]).toContain('was killed');
-    const phrases = ['set x to 5', 'Kill n3', 'reloaded or left, and has no later events of n1', 'set y to 6'];
+    const phrases = ['set x to 5', 'Kill n3', 'which has no later events of n1', 'set y to 6'];
     expect(phrases.filter((phrase) => !report.includes(phrase))).toEqual([]);
     await tab.expectNoErrors();
   });

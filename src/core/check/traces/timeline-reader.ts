@@ -5,7 +5,7 @@ import { anyText } from '../../timeline/events/message-schema.ts';
 import { TIMELINE_VERSION, type TimelineHeader } from '../../timeline/export/ndjson.ts';
 import { type Origin, origins } from '../../timeline/events/origin.ts';
 import { noTermHues } from '../../timeline/view/term-hues.ts';
-import { configSchema, describeSchemaError, moment, seed } from '../../timeline/run/run-schema.ts';
+import { timelineConfigSchema, describeSchemaError, moment, seed } from '../../timeline/run/run-schema.ts';
 import { type InvariantName, invariantNames } from '../invariants/invariant-catalog.ts';
 import { realInvariantNames } from '../invariants/real-invariant-checker.ts';
 import { countOf } from '../../base/text.ts';
@@ -94,7 +94,7 @@ const headerSchema: v.GenericSchema<unknown, TimelineHeader> = v.object(
       v.transform((): typeof TIMELINE_VERSION => TIMELINE_VERSION),
     ),
     seed,
-    config: configSchema,
+    config: timelineConfigSchema,
     firstIndex: moment,
     dropped: moment,
     origin: v.exactOptional(v.picklist(origins, 'must be "simulator", "real" or "program"')),

@@ -181,22 +181,27 @@ export const configFields = {
   ),
 };
 
-export const configSchema: v.GenericSchema<unknown, RunConfig> = v.pipe(
-  v.strictObject(configFields, object),
-  v.check(
-    ({ leases, heartbeatMs }) => leases === undefined || leases.durationMs > heartbeatMs,
-    mustHave('leases.durationMs above heartbeatMs, or no leader could renew its lease'),
-  ),
-  v.check(
-    ({ nodes, regions }) =>
-      regions === undefined ||
-      (Object.keys(regions.nodes).length === nodes && nodeIds(nodes).every((id) => id in regions.nodes)),
-    (issue) =>
-      mustHave(
-        `one region for each of its ${issue.input.nodes} nodes, but regions.nodes names ${Object.keys(issue.input.regions?.nodes ?? {}).join(', ') || 'none'}`,
-      )(issue),
-  ),
-);
+const configWith = (leastNodes: number): v.GenericSchema<unknown, RunConfig> =>
+  v.pipe(
+    v.strictObject({ ...configFields, nodes: wholeWithin(leastNodes, MAX_NODES) }, object),
+    v.check(
+      ({ leases, heartbeatMs }) => leases === undefined || leases.durationMs > heartbeatMs,
+      mustHave('leases.durationMs above heartbeatMs, or no leader could renew its lease'),
+    ),
+    v.check(
+      ({ nodes, regions }) =>
+        regions === undefined ||
+        (Object.keys(regions.nodes).length === nodes && nodeIds(nodes).every((id) => id in regions.nodes)),
+      (issue) =>
+        mustHave(
+          `one region for each of its ${issue.input.nodes} nodes, but regions.nodes names ${Object.keys(issue.input.regions?.nodes ?? {}).join(', ') || 'none'}`,
+        )(issue),
+    ),
+  );
+
+export const configSchema = configWith(1);
+/** A timeline starts with the nodes from n1 on, so that of a real cluster without n1 starts with none. */
+export const timelineConfigSchema = configWith(0);
 
 const links = v.array(v.strictObject({ from: node, to: node }, object), list);
 const nodeOrClients = v.pipe(text, v.regex(/^(n[1-9]\d{0,5}|clients)$/, 'must be a node such as n1'));

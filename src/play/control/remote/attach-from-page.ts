@@ -11,7 +11,7 @@ import { RemoteCluster } from './remote-cluster.ts';
 import { UnopenedError } from './remote-nodes.ts';
 import { describeMissingAccess } from './local-network-access.ts';
 import { browserMembers } from './browser-members.ts';
-import { BrowserRecordings } from './recording/browser-recordings.ts';
+import { browserRecordings } from './recording/browser-recordings.ts';
 import { array, parse, string } from 'valibot';
 
 /** Attaches this page to a cluster. The tab remembers an accepted token until it is closed. */
@@ -28,7 +28,7 @@ export async function attachFromPage(text: string, token?: string): Promise<Atta
     openSocket: openNodeSocket,
     link: access && (await HostedLink.connect(access, (url) => new WebSocket(url), probeParent)),
     seats: browserSeats,
-    recordings: new BrowserRecordings(),
+    recordings: browserRecordings,
     nowUs: () => Math.floor((performance.timeOrigin + performance.now()) * 1_000),
     members: browserMembers,
     // Browsers offer `crypto.randomUUID` only to pages of this machine and to those with TLS.

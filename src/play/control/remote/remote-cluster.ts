@@ -160,7 +160,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     } catch (error) {
       cluster.#nodes.close();
       options.link?.close();
-      void cluster.#feed.recorder.close();
+      void cluster.#feed.recorder.close().then(() => cluster.#feed.continued?.claimed.release());
       throw error;
     }
   }
@@ -170,13 +170,12 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     const introduction = await this.#nodes.introduction;
     const continued = await this.#recording.find(this.#nodes, introduction);
     if (continued === undefined) return introduction;
+    const { clusterId } = this.#nodes;
     this.#nodes.close();
     this.#feed = new TimelineFeed(continued);
     this.#nodes = this.#connect(this.#options.address, this.#feed);
-    await this.#nodes.introduction.catch((error: unknown) => {
-      continued.claimed.release();
-      throw error;
-    });
+    await this.#nodes.introduction;
+    if (clusterId !== undefined && this.#nodes.clusterId !== clusterId) throw new ClusterError(`${REPLACED}.`);
     for (const requestId of continued.restored.requestIds) this.requestIds.add(requestId);
     return { ...introduction, config: continued.restored.timeline.config };
   }
@@ -494,7 +493,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
 
   /** If the new cluster does not answer, the former connections find it again. */
   async #followReplacement(address: string): Promise<void> {
-    if (this.#successor !== undefined) return;
+    if (this.#successor !== undefined || this.#attachment === undefined) return;
     const feed = new TimelineFeed();
     const nodes = this.#connect(address, feed);
     this.#successor = nodes;

@@ -20,11 +20,6 @@ export async function deleteOrphans(): Promise<void> {
   // The list comes first: pages claim a cluster before they create its databases, so every listed one in use is
   // claimed.
   const names = (await indexedDB.databases()).flatMap(({ name }) => name ?? []);
-  // A page that attaches to a real cluster does this too, but may never do so again.
-  if (names.includes('whitewater/recordings')) {
-    const { deleteExpiredRecordings } = await loadChunk(import('../remote/recording/browser-recordings.ts'));
-    await deleteExpiredRecordings();
-  }
   const claimed = names.flatMap((name) => CLAIM.exec(name)?.[1] ?? []);
   const clusters = new Map<string, string[]>(claimed.map((cluster) => [cluster, []]));
   for (const name of names) {
@@ -36,6 +31,11 @@ export async function deleteOrphans(): Promise<void> {
   for (const [cluster, databases] of clusters) {
     const release = await takeLock(lockOfCluster(cluster));
     if (release !== undefined) await Promise.all(databases.map(deleteDatabase)).finally(release);
+  }
+  // A page that attaches to a real cluster does this too, but may never do so again.
+  if (names.includes('whitewater/recordings')) {
+    const { deleteExpiredRecordings } = await loadChunk(import('../remote/recording/browser-recordings.ts'));
+    await deleteExpiredRecordings();
   }
 }
 

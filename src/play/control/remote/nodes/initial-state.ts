@@ -14,6 +14,11 @@ export class InitialState {
     this.#unheard.delete(node);
   }
 
+  /** For a page that knows the cluster from a stored recording. */
+  end(): void {
+    this.#unheard = new Set();
+  }
+
   includes(action: Action): boolean {
     if (action.type === 'crash' || action.type === 'kill' || action.type === 'pause') {
       return this.#unheard?.has(action.node) ?? true;

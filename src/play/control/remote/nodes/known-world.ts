@@ -62,11 +62,12 @@ export class KnownWorld {
   /** Goes on after a stored recording. The page has lost all nodes at its end, and finds them again as it does after a sleep. */
   resume({ world, atUs, hasHearing }: View): void {
     this.#world = world;
+    this.#initialState.end();
     this.hearing.resume(hasHearing === true, world.nodes, this.nowUs());
     for (const key of Object.keys(world.linkQualities)) this.#doubtedLinks.add(key);
     const running = world.nodes.filter((node) => world.machines[node]?.status !== 'down');
     const actions: Action[] = running.map((node) => {
-      const reason = `This page was reloaded or left, and has no later events of ${node}.`;
+      const reason = `This page has continued a stored timeline, which has no later events of ${node}.`;
       return { type: 'crash', node, reason, isUnreachable: true };
     });
     if (world.load !== undefined) actions.unshift({ type: 'set-load' });

@@ -17,7 +17,7 @@ const storedHeadSchema = v.object({ version: v.number(), savedMs: v.number(), se
 const startingWith = (prefix: string): IDBKeyRange => IDBKeyRange.bound(prefix, `${prefix}\uFFFF`);
 
 /** The recordings in IndexedDB, under the keys `head/ID` and `part/ID/NUMBER`. */
-export class BrowserRecordings implements RecordingStore {
+class BrowserRecordings implements RecordingStore {
   readonly #store = createStore(DATABASE, 'recordings');
   /** The recordings whose lock the browser has taken away. Another page may write them now. */
   readonly #lost = new Set<string>();
@@ -70,6 +70,8 @@ export class BrowserRecordings implements RecordingStore {
   }
 }
 
+export const browserRecordings: RecordingStore = new BrowserRecordings();
+
 export async function deleteExpiredRecordings(): Promise<void> {
-  await deleteExpired(new BrowserRecordings());
+  await deleteExpired(browserRecordings);
 }

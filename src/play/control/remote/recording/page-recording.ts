@@ -3,9 +3,14 @@ import type { ClusterUpdate } from '../../cluster-update.ts';
 import type { ClusterIntroduction, RemoteNodes } from '../remote-nodes.ts';
 import type { TimelineFeed } from './timeline-feed.ts';
 import { deleteExpired, type RecordingStore } from './recording-store.ts';
-import { type ContinuedRecording, type FoundRecording, Recordings } from './recordings.ts';
+import { type ContinuedRecording, type FoundRecording, Recordings, withinLimit } from './recordings.ts';
+import type { Recorder } from './recorder.ts';
 
 const ADVICE = 'save it with Share and export';
+const DAMAGED = 'A new timeline starts. This browser has an earlier one, but that is damaged.';
+
+/** The last recorder of this page. The page attaches anew before it gives up the cluster that it shows, which can be the same one. */
+const lastRecorders = new WeakMap<RecordingStore, Recorder>();
 
 interface PageRecordingOptions {
   /** Left out outside a browser. */
@@ -40,7 +45,11 @@ export class PageRecording {
       return undefined;
     }
     try {
-      const found = await this.#recordings.find(this.#identify(nodes, introduction), nowUs());
+      const identity = this.#identify(nodes, introduction);
+      const last = lastRecorders.get(store);
+      if (last?.identity === identity) await withinLimit(last.close());
+      const found = await this.#recordings.find(identity, nowUs());
+      if (found.type === 'damaged') this.#tellProblem(DAMAGED);
       if (found.type === 'ended') void this.#offer(found);
       return found.type === 'continued' ? found : undefined;
     } catch (error) {
@@ -53,7 +62,8 @@ export class PageRecording {
 
   start({ recorder, continued }: TimelineFeed, nodes: RemoteNodes, introduction: ClusterIntroduction): void {
     if (this.#recordings === undefined) return void recorder.close();
-    const { nowUs } = this.#options;
+    const { store, nowUs } = this.#options;
+    if (store !== undefined) lastRecorders.set(store, recorder);
     const identify = (): string => this.#identify(nodes, introduction);
     const claiming =
       continued === undefined
@@ -76,7 +86,9 @@ export class PageRecording {
     const ended = new Date(savedMs).toLocaleString(undefined, { dateStyle: 'medium', timeStyle: 'short' });
     const message = `A new timeline starts. This browser has an earlier one, which ended on ${ended}.`;
     try {
-      this.#options.tell({ type: 'notice', level: 'problem', message, formerTimeline: await load() });
+      const formerTimeline = await load();
+      if (formerTimeline === undefined) this.#tellProblem(DAMAGED);
+      else this.#options.tell({ type: 'notice', level: 'problem', message, formerTimeline });
     } catch (error) {
       this.#tellProblem(`An earlier timeline could not be read. ${describeStorageFailure(error)}`);
     }

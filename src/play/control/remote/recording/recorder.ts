@@ -11,6 +11,8 @@ import type { ClaimedRecording } from './recordings.ts';
 const WRITE_EVERY_MS = 500;
 /** Events of the page itself, such as a kill that a parent reports, can be dated this much earlier than they arrive. */
 const DELAY_US = 100_000;
+/** A slow stream holds up the others only this long, so that a reload loses less than two seconds. */
+const MAX_DELAY_US = 1_200_000;
 /** Heartbeats stay this long, because a late event can still make them matter. */
 const COMPLETE_US = 30_000_000;
 /** The most events that wait for a write which has not ended. */
@@ -53,6 +55,11 @@ export class Recorder {
     this.#merge = new EventMerge(afterUs);
   }
 
+  /** Undefined unless it is storing. */
+  get identity(): string | undefined {
+    return this.#open?.ports.identify();
+  }
+
   add(stream: string, events: readonly TimelineEvent[]): void {
     this.#merge?.add(stream, events);
     const ports = this.#open?.ports;
@@ -79,10 +86,14 @@ export class Recorder {
 
   /** Stores all events that have arrived, and releases the recording. Never rejects. */
   async close(): Promise<void> {
-    while (this.#work !== undefined) await this.#work;
+    await this.#finishWork();
     this.#write(Infinity);
-    await this.#work;
+    await this.#finishWork();
     this.#end();
+  }
+
+  async #finishWork(): Promise<void> {
+    while (this.#work !== undefined) await this.#work;
   }
 
   #write(givenUs?: number): void {
@@ -91,7 +102,10 @@ export class Recorder {
     const { claimed, ports } = open;
     this.#writtenUs = ports.nowUs();
     this.#run(ports, async () => {
-      const events = merge.take(givenUs ?? Math.min(ports.nowUs() - DELAY_US, ports.findCompleteUs()));
+      const nowUs = ports.nowUs();
+      const events = merge.take(
+        givenUs ?? Math.max(nowUs - MAX_DELAY_US, Math.min(nowUs - DELAY_US, ports.findCompleteUs())),
+      );
       // A recording without events is not worth an offer. Otherwise the write shows that the page is still there.
       if (events.length === 0 && open.head.nextIndex === 0) return;
       const parts = new Map<number, readonly IndexedEvent[]>();

@@ -9,7 +9,7 @@ import * as v from 'valibot';
 import type { IndexedEvent } from '../../../../core/timeline/archive/heartbeat-filter.ts';
 import { eventSchema } from '../../../../core/timeline/events/event-schema.ts';
 import { withoutRecord } from '../../../../core/timeline/events/event.ts';
-import { configSchema } from '../../../../core/timeline/run/run-schema.ts';
+import { timelineConfigSchema } from '../../../../core/timeline/run/run-schema.ts';
 import type { RunConfig } from '../../../../core/timeline/run/run.ts';
 
 const RECORDING_VERSION = 1;
@@ -41,7 +41,7 @@ export interface RecordingHead {
 
 const headSchema: v.GenericSchema<unknown, RecordingHead> = v.object({
   identity: v.string(),
-  config: configSchema,
+  config: timelineConfigSchema,
   originUs: v.number(),
   untilUs: v.number(),
   thinnedUntilUs: v.optional(v.number()),

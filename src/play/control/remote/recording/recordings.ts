@@ -29,7 +29,8 @@ export interface ContinuedRecording {
 
 export type FoundRecording =
   | ContinuedRecording
-  | { readonly type: 'ended'; readonly savedMs: number; readonly load: () => Promise<Timeline> }
+  | { readonly type: 'ended'; readonly savedMs: number; readonly load: () => Promise<Timeline | undefined> }
+  | { readonly type: 'damaged' }
   | { readonly type: 'none' };
 
 interface Candidate {
@@ -50,7 +51,7 @@ export class Recordings {
 
   /**
    * Finds the recording that this page continues: that of its own tab, or else the one that began first, because a second tab has
-   * only a part of the lesson. Without one, it finds the last recording that has ended. It passes over those of other open pages.
+   * only a part of the lesson. Without one, it finds the longest of those that ended last. It passes over those of other open pages.
    */
   async find(identity: string, nowUs: number): Promise<FoundRecording> {
     const candidates = await withinLimit(this.#list());
@@ -65,19 +66,21 @@ export class Recordings {
       const found = await this.#continue(id);
       if (found !== undefined) return found;
     }
-    const ended = candidates.filter((one) => !canContinue(one)).sort((one, other) => other.savedMs - one.savedMs);
-    for (const { id, savedMs, head } of ended) {
-      const release = await withinLimit(this.#store.claim(id));
+    const ended = candidates.filter((one) => !canContinue(one));
+    const lastMs = Math.max(...ended.map(({ savedMs }) => savedMs));
+    const latest = ended.filter(({ savedMs }) => lastMs - savedMs <= MAX_ABSENCE_MS);
+    for (const { id, savedMs, head } of latest.sort((one, other) => other.head.untilUs - one.head.untilUs)) {
+      const release = await this.#claim(id);
       if (release === undefined) continue;
       release();
-      return { type: 'ended', savedMs, load: async () => (await this.#restore(id, head)).timeline };
+      return { type: 'ended', savedMs, load: async () => (await this.#restore(id, head))?.timeline };
     }
     return { type: 'none' };
   }
 
   async begin(identity: string, config: RunConfig, originUs: number): Promise<ClaimedRecording> {
     const id = createNonce();
-    const release = await withinLimit(this.#store.claim(id));
+    const release = await this.#claim(id);
     if (release === undefined) throw new Error('Another page has its lock');
     const head = { identity, config, originUs, untilUs: 0, attachments: 0, nextPart: 0, nextIndex: 0, count: 0 };
     return { id, head, store: this.#store, cipher: this.#cipher, release };
@@ -91,32 +94,54 @@ export class Recordings {
   }
 
   async #continue(id: string): Promise<FoundRecording | undefined> {
-    const release = await withinLimit(this.#store.claim(id));
+    const release = await this.#claim(id);
     if (release === undefined) return undefined;
     try {
       // Its last page can have written to it until now.
       const stored = (await withinLimit(this.#store.readHeads())).get(id);
       const head = stored && this.#cipher.openHead(stored);
-      if (head === undefined) throw new Error('The timeline was deleted');
-      const claimed = { id, head, store: this.#store, cipher: this.#cipher, release };
-      return { type: 'continued', claimed, restored: await this.#restore(id, head) };
+      const restored = head && (await this.#restore(id, head));
+      if (head !== undefined && restored !== undefined) {
+        return {
+          type: 'continued',
+          claimed: { id, head, store: this.#store, cipher: this.#cipher, release },
+          restored,
+        };
+      }
+      release();
+      return { type: 'damaged' };
     } catch (error) {
       release();
       throw error;
     }
   }
 
-  async #restore(id: string, head: RecordingHead): Promise<RestoredRecording> {
+  async #claim(id: string): Promise<(() => void) | undefined> {
+    const claiming = this.#store.claim(id);
+    try {
+      return await withinLimit(claiming);
+    } catch (error) {
+      claiming.then((release) => release?.()).catch(() => undefined);
+      throw error;
+    }
+  }
+
+  /** Resolves to undefined if a part is damaged. */
+  async #restore(id: string, head: RecordingHead): Promise<RestoredRecording | undefined> {
     const steps = restoreRecording(head, await withinLimit(this.#store.readParts(id)), this.#cipher);
-    for (;;) {
-      const step = steps.next();
-      if (step.done === true) return step.value;
-      await yieldToEventLoop();
+    try {
+      for (let step = steps.next(); ; step = steps.next()) {
+        if (step.done === true) return step.value;
+        await yieldToEventLoop();
+      }
+    } catch {
+      return undefined;
     }
   }
 }
 
-function withinLimit<Value>(answer: Promise<Value>): Promise<Value> {
+/** Rejects if the storage does not answer in time. */
+export function withinLimit<Value>(answer: Promise<Value>): Promise<Value> {
   return new Promise((resolve, reject) => {
     const timer = setTimeout(() => reject(new Error('It does not answer')), MAX_WAIT_MS);
     void answer.then(resolve, reject).finally(() => clearTimeout(timer));

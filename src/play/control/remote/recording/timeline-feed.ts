@@ -14,7 +14,7 @@ export class TimelineFeed {
     this.merge = new EventMerge(afterUs);
     this.recorder = new Recorder(afterUs);
     this.continued = continued;
-    const reason = 'The page was reloaded or left before it had an answer.';
+    const reason = 'The stored timeline ends before its answer.';
     for (const [requestId, actor] of continued?.restored.openRequests ?? []) {
       const event = { type: 'request-ended', requestId, outcome: { type: 'unknown', reason } } as const;
       this.add(actor, [{ atUs: (afterUs ?? 0) + 1, actor, event }]);

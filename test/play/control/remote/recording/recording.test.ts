@@ -1,8 +1,12 @@
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
 import type { TimelineEvent } from '../../../../../src/core/timeline/events/event.ts';
 import type { ClusterUpdate } from '../../../../../src/play/control/cluster-update.ts';
+import { defaultRunConfig } from '../../../../../src/core/timeline/run/run.ts';
+import { RecordingCipher } from '../../../../../src/play/control/remote/recording/recording-format.ts';
 import { RemoteCluster } from '../../../../../src/play/control/remote/remote-cluster.ts';
-import { exportShown, shownOf } from '../../../../support/reopened.ts';
+import { exportTimeline } from '../../../../../src/play/reports/formats.ts';
+import { Timeline } from '../../../../../src/core/timeline/timeline.ts';
+import { exportShown, openInPage, shownOf } from '../../../../support/reopened.ts';
 import { FakeCluster } from '../oracle/fake-cluster.ts';
 import { EPOCH_US } from '../oracle/fake-node.ts';
 import { TrueRun } from '../oracle/true-run.ts';
@@ -30,14 +34,16 @@ function startLesson(play: (run: TrueRun) => void = () => undefined) {
       await vi.advanceTimersByTimeAsync(0);
     }
   };
-  const open = async ({ token = 'secret', ownId }: { token?: string; ownId?: string | undefined } = {}) => {
-    const recordings = browser.openPage(ownId);
+  const open = async ({ token = 'secret', recordings = browser.openPage() } = {}) => {
     const attaching = RemoteCluster.attach({
       address: `ws://${run.followers[0]}:1`,
       token,
       recordings,
       openSocket: (url) => cluster.openSocket(url),
-      frames: (draw) => (frames.add(draw), () => void frames.delete(draw)),
+      frames: (draw) => {
+        frames.add(draw);
+        return () => void frames.delete(draw);
+      },
       nowUs: () => EPOCH_US + cluster.nowMs * 1_000,
       clientName: 'page',
     });
@@ -48,7 +54,10 @@ function startLesson(play: (run: TrueRun) => void = () => undefined) {
     page.subscribe((update) => update.type === 'notice' && notices.push(update));
     const { timeline } = shownOf(page);
     /** Without notice, as a reload does. */
-    const close = (): Promise<void> => (recordings.close(), page.dispose());
+    const close = (): Promise<void> => {
+      recordings.close();
+      return page.dispose();
+    };
     return { page, notices, timeline, recordings, close, write: exportShown.bind(undefined, shownOf(page)) };
   };
   const age = (milliseconds: number): void => {
@@ -139,12 +148,65 @@ it('two tabs write two recordings, each returns to its own, and a new tab takes 
   await pass(1_000);
   expect(browser.stored.size).toBe(2);
   await Promise.all([first.close(), second.close()]);
-  const reloaded = await open({ ownId: second.recordings.ownId });
+  const reloaded = await open({ recordings: browser.openPage(second.recordings.ownId) });
   expect(reloaded.timeline.view.atUs).toBeLessThan(2_000_000);
   await reloaded.close();
   const later = await open();
   expect(later.timeline.view.atUs).toBeGreaterThan(5_000_000);
   expect([...first.notices, ...second.notices, ...reloaded.notices, ...later.notices]).toEqual([]);
+});
+
+it('a page that attaches again to the cluster which it shows goes on with its recording', async () => {
+  const { pass, open, browser } = startLesson(failOver);
+  const first = await open();
+  await pass(4_000);
+  const again = await open({ recordings: first.recordings });
+  await pass(1_000);
+  expect(listActions(again.timeline.slice()).slice(0, 2)).toEqual(['kill', 'revive']);
+  expect(browser.stored.size).toBe(1);
+});
+
+it('a kill while the page was away is an action, and not the state in which the page found the cluster', async () => {
+  const { pass, open } = startLesson((run) => {
+    run.wait(3_000);
+    run.act({ type: 'kill', node: run.followers[1] ?? '' });
+  });
+  const first = await open();
+  await pass(2_000);
+  await first.close();
+  await pass(3_000);
+  const second = await open();
+  await pass(1_000);
+  expect(second.write('markdown')).toMatch(/^## \d+\. .*n\d is killed/m);
+  expect(second.write('markdown')).not.toContain('Before the page attached');
+});
+
+it('a damaged recording is named, and a new one is stored', async () => {
+  const { pass, open, browser } = startLesson();
+  const first = await open();
+  await pass(2_000);
+  await first.close();
+  for (const { parts } of browser.stored.values()) parts.set(1, new Uint8Array(99));
+  const second = await open();
+  await pass(2_000);
+  expect(second.notices.map(({ message }) => message)).toEqual([
+    'A new timeline starts. This browser has an earlier one, but that is damaged.',
+  ]);
+  expect(browser.stored.size).toBe(2);
+});
+
+it('the recording and the export of a cluster without n1 open again', async () => {
+  const cipher = new RecordingCipher('secret');
+  const config = { ...defaultRunConfig, nodes: 0 };
+  const head = { identity: '', config, originUs: 0, untilUs: 0, attachments: 1, nextPart: 1, nextIndex: 0, count: 0 };
+  expect(cipher.openHead(cipher.sealHead(head))).toEqual(head);
+  const timeline = new Timeline(config);
+  timeline.append([
+    { atUs: 1, actor: 'cluster', event: { type: 'action', action: { type: 'start-node', node: 'n2' } } },
+  ]);
+  const [...pieces] = exportTimeline(timeline, { format: 'ndjson', seed: 0, provenance: { origin: 'real' } });
+  const opened = await openInPage(pieces.map(({ text }) => text).join(''));
+  expect(opened.config.nodes).toBe(0);
 });
 
 it('after an hour the old timeline is offered, and after 30 days it is deleted, whatever its token', async () => {
