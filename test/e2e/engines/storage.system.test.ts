@@ -81,7 +81,8 @@ describeInEngines((open) => {
       await tab.script('await whitewater.speed(1); await whitewater.play();');
       await tab.poll(commitIndex).toBeGreaterThan(Number(await tab.evaluate(commitIndex)) + 20);
       await leaveAndReturn();
-      await tab.poll(`document.querySelectorAll('.stage [data-node]').length`).toBe(3);
+      // Without nodes, the page's words say what it waits for.
+      await tab.poll(`document.querySelectorAll('.stage [data-node]').length || document.body.innerText`).toBe(3);
     }
     await tab.script('await whitewater.setLoad();');
     await write(tab, 'last');
