@@ -12,7 +12,6 @@ interface Transaction {
   oncomplete: (() => void) | null;
   onabort: (() => void) | null;
   objectStore(name: string): { put(value: Uint8Array, key: Uint8Array): unknown; delete(key: Uint8Array): unknown };
-  commit(): void;
   abort(): void;
 }
 
@@ -24,6 +23,8 @@ type EncodedOperation =
 /**
  * browser-level waits for each operation of a batch before it asks for the next, which is a round trip to another process:
  * for sixty entries that takes longer than the writing. Here all are asked for at once; the transaction is as atomic.
+ *
+ * The transaction commits by itself. In WebKit, a worker that ends soon after `commit()` can leave its database blocked for the next page.
  */
 class BatchingBrowserLevel extends BrowserLevel<string, Uint8Array> {
   declare readonly db: Connection;
@@ -40,7 +41,6 @@ class BatchingBrowserLevel extends BrowserLevel<string, Uint8Array> {
           if (operation.type === 'del') store.delete(operation.key);
           else store.put(operation.value, operation.key);
         }
-        transaction.commit();
       } catch (error) {
         reject(error instanceof Error ? error : new Error(String(error), { cause: error }));
         transaction.abort();
