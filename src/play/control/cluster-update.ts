@@ -11,7 +11,7 @@ export interface Preview {
   readonly atUs: number;
 }
 
-/** What had no room for a node's write: its simulated disk, or the browser's own storage. */
+/** The storage that was full at a node's write: its simulated disk, or the browser's own. */
 export type FullStorage = 'disk' | 'browser';
 
 /** The subject of a notice, if that is not the whole run. `page` holds for all runs of the page, such as a lack of storage. */

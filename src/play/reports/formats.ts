@@ -221,7 +221,7 @@ interface ExportPiece {
 
 interface ChosenExport {
   readonly pieces: Generator<ExportPiece, void, void>;
-  /** What the file leaves out or changes. */
+  /** Says how the file differs from the timeline. */
   readonly remark?: string | undefined;
 }
 

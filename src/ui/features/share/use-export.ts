@@ -25,7 +25,7 @@ interface Written {
   readonly start: string;
   /** The whole file, when it is complete. */
   readonly pieces?: readonly Blob[];
-  /** What the file leaves out or changes. */
+  /** Says how the file differs from the timeline. */
   readonly remarks?: readonly string[];
   readonly problem?: string;
 }

@@ -19,7 +19,7 @@ export interface RecordingStore {
   readonly ownId: string | undefined;
 }
 
-/** Deletes the recordings that nobody has written for 30 days, and returns the heads of the others. */
+/** Deletes the recordings whose last write is more than 30 days old, and returns the heads of the others. */
 export async function deleteExpired(store: RecordingStore): Promise<ReadonlyMap<string, StoredHead>> {
   const heads = new Map(await store.readHeads());
   for (const [id, { savedMs }] of heads) {

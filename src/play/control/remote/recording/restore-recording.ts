@@ -8,7 +8,7 @@ import type { RecordingCipher, RecordingHead } from './recording-format.ts';
 /** The page can draw and answer its nodes after this many events. */
 const EVENTS_PER_STEP = 2_000;
 
-/** What a page would have if it had stayed open until the end of a recording. */
+/** The state of a page at the end of a recording. */
 export interface RestoredRecording {
   readonly timeline: Timeline;
   readonly outages: LiveOutages;
