@@ -101,7 +101,7 @@ export function createPlayback(
     store.setState(({ playback }) => ({ playback: playback && { ...playback, ...changes } }));
   };
 
-  /** Shows a moment of the past. If its events were dropped, the simulator plays the run up to there again. */
+  /** Shows a moment of the past. If its events were dropped, the simulator or the archive supplies them. */
   const show = (wanted: Moment, playing: Partial<Playback> = {}): void => {
     request += 1;
     const { clock, control, timeline, liveTimeline, cursor, playback: before } = store.getState();
@@ -265,7 +265,7 @@ export function queuePlayback(
   };
 }
 
-/** Lets the simulator play the run again, and shows how far it is. */
+/** Gets dropped events back, and shows how far that is. */
 async function replayTo(
   store: PlaygroundStore,
   wanted: Moment,

@@ -392,8 +392,8 @@ const membershipRefusals = [
   'not-understood',
 ] as const;
 
-/** At least one sample of each event. */
-export const eventBodies: Each<EventBody> = {
+/** At least one sample of each event that a file can have. */
+export const eventBodies: Each<Exclude<EventBody, { type: 'heartbeat-omitted' }>> = {
   started: [
     {
       type: 'started',

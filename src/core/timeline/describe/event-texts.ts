@@ -285,6 +285,7 @@ const note = {
 } satisfies Partial<EventTexts>;
 
 const timer = {
+  'heartbeat-omitted': () => 'A heartbeat is left out here',
   'timer-set': ({ deadlineUs }, node, atUs, before) => {
     const action = before?.nodes[node]?.role === 'leader' ? 'sends its next heartbeat in' : 'sets its timer to';
     return `${node} ${action} ${milliseconds(deadlineUs - atUs)}`;

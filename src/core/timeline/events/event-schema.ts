@@ -267,7 +267,7 @@ const host = {
     isDuplicate: yesOrNo,
     isUnsure: v.exactOptional(yesOrNo),
   }),
-} satisfies Schemas<HostEvent>;
+} satisfies Schemas<Exclude<HostEvent, { readonly type: 'heartbeat-omitted' }>>;
 
 const outcome: v.GenericSchema<unknown, RequestOutcome> = v.variant('type', [
   v.object({ type: v.literal('committed'), index: whole, result: resultSchema, via: v.exactOptional(readVia) }),

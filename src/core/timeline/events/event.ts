@@ -95,6 +95,8 @@ export type HostEvent =
     }
   /** A text that another program wrote into its trace. It changes nothing. */
   | { readonly type: 'note'; readonly text: string }
+  /** Takes the index of a heartbeat that the archive lacks, while the screen shows that time. No file has it. */
+  | { readonly type: 'heartbeat-omitted' }
   /** A node in a browser tab left the real cluster. */
   | { readonly type: 'node-left' }
   /** A real node has lost or regained a connection. `lost` lists all members to which it has none. */

@@ -9,6 +9,7 @@ export function isIdle(event: EventBody): boolean {
     case 'lease-extended':
     case 'lease-promised':
     case 'state-report':
+    case 'heartbeat-omitted':
       return true;
     case 'message-sent':
       return isFromLeader(event.message.type) || event.message.type === 'append-entries-reply';

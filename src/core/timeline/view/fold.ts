@@ -93,6 +93,7 @@ function foldEvent(draft: Draft, { actor, event }: TimelineEvent): void {
       return;
     case 'torn-write-dropped':
     case 'note':
+    case 'heartbeat-omitted':
     case 'connections-changed':
     case 'stream-changed':
     case 'outbox-overflow':

@@ -87,6 +87,7 @@ export function isNoise(event: EventBody, context: View | undefined): boolean {
   switch (event.type) {
     case 'timer-set':
     case 'lease-extended':
+    case 'heartbeat-omitted':
       return true;
     case 'lease-promised':
       return event.leader !== undefined;

@@ -3,7 +3,8 @@ import { replayInSlices } from './simulated-engine.ts';
 import { Simulator } from '../../../core/sim/simulator.ts';
 import type { Run } from '../../../core/timeline/run/run.ts';
 import { findMoment, type Moment, Timeline } from '../../../core/timeline/timeline.ts';
-import { countOf } from '../../../core/base/text.ts';
+import { readArchivedStretch } from '../../../core/timeline/archive/archived-stretch.ts';
+import { yieldToEventLoop } from './engine.ts';
 
 /** How many events after the wanted one are played too, so that a person can go on from there. */
 const EVENTS_AHEAD = 50_000;
@@ -23,20 +24,18 @@ export interface FoundMoment {
   readonly timeline: Timeline;
   /** Undefined if it was stopped. */
   readonly cursor: number | undefined;
-  /** Why another moment than the wanted one was found. */
+  /** What the timeline lacks there. */
   readonly remark?: string;
 }
 
-/** Finds a moment whose events the live timeline has dropped: the simulator plays the run again up to there. */
+/** Finds a moment whose events the live timeline has dropped: the simulator plays the run again up to there, or the archive has them. */
 export async function findOlder({ control, liveTimeline, wanted, earlier, onProgress }: Request): Promise<FoundMoment> {
   let run: Run;
   try {
     run = await control.run();
   } catch {
     // A real cluster or an opened file.
-    const { first, length } = liveTimeline;
-    const remark = `The page can show only the last ${countOf(length - first)} events of this cluster.`;
-    return { timeline: liveTimeline, cursor: first, remark };
+    return findArchived(liveTimeline, wanted, onProgress);
   }
   const older = earlier?.canReach(wanted) === true ? earlier : new OlderEvents(run);
   const { timeline } = older;
@@ -47,6 +46,20 @@ export async function findOlder({ control, liveTimeline, wanted, earlier, onProg
     return findOlder({ control, liveTimeline, wanted, earlier: undefined, onProgress });
   }
   return { older, timeline, cursor };
+}
+
+async function findArchived(live: Timeline, wanted: Moment, onProgress: Request['onProgress']): Promise<FoundMoment> {
+  const steps = readArchivedStretch(live, wanted);
+  let step = steps.next();
+  for (; step.done !== true; step = steps.next()) {
+    if (!onProgress(step.value)) return { timeline: live, cursor: undefined };
+    await yieldToEventLoop();
+  }
+  const timeline = step.value;
+  const cursor = findMoment(timeline, wanted);
+  return cursor === undefined
+    ? { timeline, cursor: timeline.first, remark: 'The page no longer holds the events before this moment.' }
+    : { timeline, cursor, remark: 'This part of the timeline lacks the heartbeats that changed nothing.' };
 }
 
 /** The events of a run from its start. They are the same each time that the run is played. */

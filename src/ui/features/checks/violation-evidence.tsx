@@ -143,7 +143,9 @@ function EventButton({ index, event, children }: EventRef & { readonly children?
   const isShown = usePlayground(({ cursor, timeline }) => (cursor ?? timeline.length - 1) === index);
   const isFile = usePlayground(({ clock }) => clock.file !== undefined);
   // The simulator plays a dropped stretch of a run again.
-  const isDropped = usePlayground(({ clock, liveTimeline }) => !hasRun(clock) && index < liveTimeline.first);
+  const isDropped = usePlayground(
+    ({ clock, liveTimeline }) => !hasRun(clock) && index < liveTimeline.archive.start.index,
+  );
   return (
     <button
       type="button"

@@ -346,6 +346,7 @@ export function judge(
   change?: LeaderChange,
   isByHand = false,
 ): EventVisibility {
+  if (event.event.type === 'heartbeat-omitted') return 'folded';
   if (filter.actors.size > 0 && !filter.actors.has(event.actor)) return 'hidden';
   if (filter.kinds.size > 0 && !filter.kinds.has(kindOf(event.event))) return 'hidden';
   // By hand, a person has asked for each heartbeat.

@@ -24,9 +24,11 @@ export function EpisodeActions({ run, episode, next, onEvents }: EpisodeActionsP
   const endIndex = next?.firstIndex ?? Infinity;
   // The simulator can play dropped events again. Those of a real cluster are only in the archive.
   const canReplay = usePlayground(
-    ({ clock, liveTimeline }) => hasRun(clock) || episode.firstIndex >= liveTimeline.first,
+    ({ clock, liveTimeline }) => hasRun(clock) || episode.firstIndex >= liveTimeline.archive.start.index,
   );
-  const hasEvents = usePlayground(({ clock, liveTimeline }) => hasRun(clock) || endIndex > liveTimeline.first);
+  const hasEvents = usePlayground(
+    ({ clock, liveTimeline }) => hasRun(clock) || endIndex > liveTimeline.archive.start.index,
+  );
   const replay = (): void => {
     const playground = store.getState();
     const { fromUs, toUs: untilUs } = stretchOfEpisode(episode, next, playground);

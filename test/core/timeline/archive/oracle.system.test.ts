@@ -7,11 +7,12 @@ import { sabotageNames } from '../../../../src/core/raft/rules.ts';
 import { drawHandRun } from '../../../../src/core/sim/fuzz/draw-moves.ts';
 import { drawRun } from '../../../../src/core/sim/fuzz/draw-run.ts';
 import { recordRun } from '../../../../src/core/sim/simulator.ts';
+import { readArchivedStretch } from '../../../../src/core/timeline/archive/archived-stretch.ts';
 import type { TimelineEvent } from '../../../../src/core/timeline/events/event.ts';
 import { excerptOf } from '../../../../src/core/timeline/export/excerpt.ts';
 import { ContactTracker } from '../../../../src/core/timeline/outages/contact-tracker.ts';
 import type { Run } from '../../../../src/core/timeline/run/run.ts';
-import { Timeline } from '../../../../src/core/timeline/timeline.ts';
+import { findMoment, Timeline } from '../../../../src/core/timeline/timeline.ts';
 import { isNoise } from '../../../../src/core/timeline/view/step.ts';
 import { LiveEpisodes } from '../../../../src/play/narration/episodes/live-episodes.ts';
 import { exportTimeline } from '../../../../src/play/reports/formats.ts';
@@ -98,4 +99,25 @@ describe('Without its old heartbeats, a timeline has the same report, episodes a
     const [all, tiny] = [timelineOf(run, annotated), timelineOf(run, annotated, TINY)];
     expect(tellReport(tiny, run, { real: {} })).toEqual(tellReport(all, run, { real: {} }));
   });
+});
+
+it.each(seeds(20))('the archive shows actions of the random run %i at their indexes, in the same state', (seed) => {
+  const run = stretch(drawRun(seed));
+  const events = recordRun(run);
+  const [all, tiny] = [timelineOf(run, events), timelineOf(run, events, TINY)];
+  const stateAt = (timeline: Timeline, index = -1): object => {
+    const { nodes, world, leadership, eventCount } = timeline.viewAfter(index);
+    const roles = Object.values(nodes).map((node) => [node.role, node.term, node.commitIndex, node.log.size]);
+    return { roles, world, leadership, eventCount };
+  };
+  const archived = all.outline.actions.filter(({ index }) => index < tiny.first);
+  for (const { index } of archived.filter((_, place) => place % Math.ceil(archived.length / 3) === 0)) {
+    const shown = finishSteps(readArchivedStretch(tiny, { index }));
+    expect(shown.at(index)).toEqual(events[index]);
+    expect(stateAt(shown, index)).toEqual(stateAt(all, index));
+    const atUs = events[index]?.atUs ?? 0;
+    const byTime = finishSteps(readArchivedStretch(tiny, { atUs }));
+    expect(findMoment(byTime, { atUs })).toBeGreaterThanOrEqual(index);
+    expect(byTime.viewAfter(findMoment(byTime, { atUs }) ?? -1).atUs).toBe(atUs);
+  }
 });
