@@ -3,7 +3,7 @@ import { rulesOf } from '../../raft/rules.ts';
 import type { NodeId } from '../../raft/types.ts';
 import type { Action } from '../run/action.ts';
 import { closeDraft, type Draft, nodeDraft, openDraft, type View } from './view.ts';
-import type { TimelineEvent } from '../events/event.ts';
+import type { ActionEvent, TimelineEvent } from '../events/event.ts';
 import {
   changeRequest,
   cutMessagesOn,
@@ -23,6 +23,7 @@ import { changeWorld, initialWorld, withoutMachine, type World } from '../run/wo
 import { foldOutages } from './fold-outages.ts';
 import { foldContact } from './contact.ts';
 import { continuesMove } from '../run/waiting.ts';
+import { foldFormerSides } from './former-sides.ts';
 import { foldOutsideFaults } from './outside-faults.ts';
 
 /**
@@ -74,7 +75,7 @@ export function fold(view: View, events: readonly TimelineEvent[]): View {
 function foldEvent(draft: Draft, { actor, event }: TimelineEvent): void {
   switch (event.type) {
     case 'action':
-      foldAction(draft, event.action);
+      foldAction(draft, event);
       return;
     case 'node-left':
       foldNodeLeft(draft, actor);
@@ -116,7 +117,7 @@ function foldEvent(draft: Draft, { actor, event }: TimelineEvent): void {
   }
 }
 
-function foldAction(draft: Draft, action: Action): void {
+function foldAction(draft: Draft, { action, isInitial }: ActionEvent): void {
   const before = draft.world;
   const after = changeWorld(before, action, draft.atUs);
   draft.world = after;
@@ -127,6 +128,7 @@ function foldAction(draft: Draft, action: Action): void {
     if (action.type === 'empty-disk') foldEmptyDisk(draft, action.node);
     const cuts = new Set([...after.cuts].filter((link) => !before.cuts.has(link)));
     if (cuts.size > 0) cutMessagesOn(draft, cuts);
+    foldFormerSides(draft, before, isInitial === true);
   }
   foldMessageAction(draft, action);
   foldMove(draft, action);

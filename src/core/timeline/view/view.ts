@@ -49,6 +49,8 @@ export interface View {
   readonly applied?: AppliedEntries | undefined;
   /** The last move by hand: its number, and the index of its first event. Switching it on is move 0. Absent on the running clock. */
   readonly move?: { readonly number: number; readonly index: number; readonly atUs: number } | undefined;
+  /** For a node that is alone: its side just before that, if the events tell it. */
+  readonly formerSides?: Readonly<Record<NodeId, readonly NodeId[]>> | undefined;
   readonly termHues: TermHues;
   /** The last {@link MAX_LEADER_CHANGES}, oldest first. */
   readonly leaderChanges: readonly LeaderChange[];
@@ -318,6 +320,7 @@ export function openDraft(view: View): Draft {
     traffic: view.traffic,
     applied: view.applied,
     move: view.move,
+    formerSides: view.formerSides,
     owns: new Set(),
   };
   if (view.lacksNoOp !== undefined) draft.lacksNoOp = view.lacksNoOp;
@@ -353,6 +356,7 @@ export function closeDraft(draft: Draft): View {
     traffic,
     ...(draft.applied && { applied: draft.applied }),
     ...(draft.move && { move: draft.move }),
+    ...(draft.formerSides && { formerSides: draft.formerSides }),
     ...(draft.lacksNoOp && { lacksNoOp: true }),
     ...(draft.sabotages && { sabotages: draft.sabotages }),
   };

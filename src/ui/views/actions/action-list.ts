@@ -106,14 +106,23 @@ function healItem(view: View, node: NodeId): ActionItem {
   return item.reason === undefined ? item : { ...item, reason: 'None of its links is cut.' };
 }
 
-/** The side that a lone node rejoins: the one with the most running nodes. On a tie it is the leader's, or else the first. */
+/**
+ * The side that a lone node rejoins: the one with most of the nodes of its former side. Among equal ones it is the one with the most
+ * running nodes, then the leader's, and then the first.
+ */
 function chooseSide(view: View, node: NodeId): readonly NodeId[] {
   const leader = leaderOf(view);
+  const former = view.formerSides?.[node] ?? [];
   const sides = sidesOf(view.world).filter((side) => !side.includes(node));
-  const most = Math.max(...sides.map((side) => runningAmong(view, side).length));
-  const largest = sides.filter((side) => runningAmong(view, side).length === most);
+  const nearest = keepHighest(sides, (side) => side.filter((id) => former.includes(id)).length);
+  const largest = keepHighest(nearest, (side) => runningAmong(view, side).length);
   const chosen = largest.find((side) => side.some((id) => id === leader)) ?? largest[0] ?? [];
   return view.world.nodes.filter((id) => chosen.includes(id));
+}
+
+function keepHighest<Item>(items: readonly Item[], scoreOf: (item: Item) => number): readonly Item[] {
+  const highest = Math.max(...items.map(scoreOf));
+  return items.filter((item) => scoreOf(item) === highest);
 }
 
 function linkSubmenu(view: View, node: NodeId): ActionSubmenu {

@@ -4,7 +4,8 @@ import type { Action } from '../../../../src/core/timeline/run/action.ts';
 import { isAlone, sideOf, sidesOf } from '../../../../src/core/timeline/run/links.ts';
 import { defaultRunConfig } from '../../../../src/core/timeline/run/run.ts';
 import { nextNode, nodeIds, type World, worldAfter } from '../../../../src/core/timeline/run/world.ts';
-import { initialView } from '../../../../src/core/timeline/view/fold.ts';
+import { fold, initialView } from '../../../../src/core/timeline/view/fold.ts';
+import type { View } from '../../../../src/core/timeline/view/view.ts';
 import { planStarts } from '../../../../src/play/control/commands/plan-starts.ts';
 import { itemOfKey } from '../../../../src/ui/views/actions/action-list.ts';
 import { joinSide } from '../../../../src/ui/views/stage/gestures/join-side.ts';
@@ -64,4 +65,40 @@ it('Add and Reconnect join no two sides of a partition, apart from the reconnect
   });
   fc.assert(property, { seed: seedOr(1), numRuns: 100 });
   expect(Math.min(counts.additions, counts.reconnections)).toBeGreaterThan(20);
+});
+
+function after(view: View, actions: readonly Action[], more = {}): View {
+  return fold(
+    view,
+    actions.map((action) => ({ atUs: 1, actor: 'cluster', event: { type: 'action', action, ...more } })),
+  );
+}
+
+function reconnect(view: View, lone: string): View {
+  const item = itemOfKey(view, lone, 'H', {});
+  assert(item?.label === 'Reconnect');
+  return after(view, [item.action]);
+}
+
+it('isolating a node and reconnecting it restores the sides', () => {
+  const property = fc.property(split, fc.uniqueArray(node, { maxLength: 4 }), node, (first, killed, chosen) => {
+    const before = after(start, [first, ...killed.map((one): Action => ({ type: 'kill', node: one }))]);
+    fc.pre(!isAlone(before.world, chosen));
+    const { world } = reconnect(after(before, [{ type: 'isolate', node: chosen }]), chosen);
+    expect(world.cuts).toEqual(before.world.cuts);
+  });
+  fc.assert(property, { seed: seedOr(1), numRuns: 200 });
+});
+
+it('a node that a page has found alone in a real cluster joins the largest side', () => {
+  const groups = [nodes.slice(0, 2), nodes.slice(2)];
+  const found = after(
+    start,
+    [
+      { type: 'split', groups },
+      { type: 'isolate', node: 'n1' },
+    ],
+    { isInitial: true },
+  );
+  expect(sideOf(reconnect(found, 'n1').world, 'n1')).toHaveLength(6);
 });
