@@ -76,7 +76,8 @@ describe('The screen', () => {
     // The key acts on what the screen shows.
     await page.locator('.stage [data-node=n3][data-status=down]').waitFor();
     await page.locator('.stage [data-node=n2]').press('ArrowRight');
-    await page.keyboard.press('k');
+    await page.keyboard.press('Enter');
+    await page.locator('.node-toolbar :focus').press('k');
     await expect.poll(async () => (await getStatus(page)).nodes[2]?.status).toBe('up');
     await page.keyboard.press('Control+z');
     await expect.poll(async () => (await getStatus(page)).nodes[2]?.status).toBe('down');
@@ -179,7 +180,8 @@ describe('The screen', () => {
     await page.evaluate(async () => whitewater.advanceTo((await whitewater.status()).clock.nowUs / 1_000 + 300));
     await page.locator('.stage [data-node=n1]').press('ArrowRight');
     await page.locator('.stage-tooltip').waitFor();
-    await page.keyboard.press('m');
+    await page.keyboard.press('Enter');
+    await page.locator('.node-toolbar :focus').press('m');
     await page.getByRole('menuitem', { name: /^Drop/ }).press('Enter');
     await page.locator('.stage [data-node]:focus').waitFor();
     await page.evaluate(() => new Promise(requestAnimationFrame));

@@ -154,7 +154,8 @@ describe('By hand on a laptop', () => {
   it('the keyboard reaches the list from a node, and keeps its row after a delivery', async () => {
     await makeMoves('by-hand on', 'x=1');
     await page.keyboard.press('Tab');
-    await page.locator('.stage [data-node=n2]').press('m');
+    await page.locator('.stage [data-node=n2]').press('Enter');
+    await page.locator('.node-toolbar :focus').press('m');
     for (const [link, key] of [
       ['n5 to n2', 'Enter'],
       ['n5 to n3', 'End'],

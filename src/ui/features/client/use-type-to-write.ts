@@ -1,6 +1,6 @@
 import { type RefObject, useEffect } from 'react';
 import { jumpKinds } from '../../state/clock-keys.ts';
-import { isNodeKey } from '../../views/stage/use-node-keys.ts';
+import { isNodeKey } from '../../views/stage/node-letters.ts';
 import { TYPING } from '../../state/shortcuts.ts';
 import { isFocusByPointer } from '../../widgets/focus-origin.ts';
 import { shortcutKeyOf } from '../../widgets/keyboard.ts';
@@ -25,7 +25,7 @@ export function useTypeToWrite(input: RefObject<HTMLInputElement | null>): void 
   }, [input]);
 }
 
-/** A node and the playhead have letters of their own, but not after a click: `key=1` must not kill a node. */
+/** The toolbar of a node and the playhead have letters of their own, but not after a click: `key=1` must not kill a node. */
 function isTaken(key: string, target: EventTarget | null): boolean {
   if (!(target instanceof Element)) return false;
   if (target.closest(`${TYPING}, [role="listbox"][data-state]`) !== null) return true;
@@ -33,5 +33,5 @@ function isTaken(key: string, target: EventTarget | null): boolean {
     const isShortcut = jumpKinds.some((kind) => kind.key === key.toUpperCase());
     return key === '0' || (!isFocusByPointer() && isShortcut);
   }
-  return !isFocusByPointer() && target.closest('.stage [data-node]') !== null && isNodeKey(key);
+  return !isFocusByPointer() && target.closest('.node-toolbar') !== null && isNodeKey(key);
 }

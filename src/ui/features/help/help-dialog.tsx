@@ -6,7 +6,7 @@ import { glossary, SectionLinks } from '../../widgets/explained-text.tsx';
 import { useShown } from '../../state/hooks.ts';
 import { commandKey } from '../../state/shortcuts.ts';
 import { jumpKinds } from '../../state/clock-keys.ts';
-import { MESSAGE_KEY, WRITE_KEY } from '../../views/stage/use-node-keys.ts';
+import { MESSAGE_KEY, WRITE_KEY } from '../../views/stage/node-letters.ts';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
 import { Translatable } from '../../widgets/translatable.tsx';
 import './help.css';
@@ -20,7 +20,7 @@ const gestures: readonly (readonly [gesture: string, effect: string])[] = [
 const pageKeys: readonly (readonly [key: string, effect: string])[] = [
   ['Space', 'Play or pause'],
   [', and .', 'Step back or forward by one event'],
-  ['A letter', 'Start a write or a command'],
+  ['A letter', 'Start a write or a command, also on a focused node'],
   [commandKey('K'), 'Find an action or a topic'],
   [commandKey('Z'), 'Undo'],
   [commandKey('Shift Z'), 'Redo; also with Ctrl Y'],
@@ -77,7 +77,7 @@ export function HelpDialog() {
           <KeyList keys={presentingKeys} />
         </section>
         <section>
-          <h3>After Tab to a node</h3>
+          <h3>After Enter on a node, and in its menu</h3>
           <KeyList keys={nodeKeys()} />
           <h3>After Tab to the playhead</h3>
           <KeyList keys={diagramKeys} />

@@ -33,8 +33,8 @@ export function listNodeButtons(view: Pick<View, 'world'>, node: NodeId): readon
 /** Names the keys of the actions that are possible now on the node with the focus. */
 export function describeKeys(node: NodeId, view: View, limits: Limits): string | undefined {
   if (limits.file !== undefined) return undefined;
-  const keys = listPossibleButtons(view, node, limits).map(({ key, label }) => `${key}: ${label.toLowerCase()}.`);
-  return [...keys, 'Enter: all actions.'].join(' ');
+  const keys = listPossibleButtons(view, node, limits).map(({ key, label }) => `${key} to ${label.toLowerCase()}`);
+  return keys.length === 0 ? 'Enter shows its actions.' : `Enter, then ${listed(keys, 'or')}.`;
 }
 
 function listPossibleButtons(view: View, node: NodeId, limits: Limits): readonly NodeButton[] {

@@ -10,14 +10,16 @@ import { itemOfKey, nameTimerAction } from '../actions/action-list.ts';
 import { listToolbarButtons } from './click-hints.ts';
 import { findMarkedConfiguration, listCountedVoters } from './member-facts.ts';
 import { NodePopover } from './node-popover.tsx';
+import { useNodeLetters } from './use-node-letters.ts';
 import type { Point, StageLayout } from './geometry.ts';
 import { hasStoppedTimers } from '../../../core/timeline/run/world.ts';
 
 interface NodeToolbarProps {
   readonly node: NodeId;
   readonly layout: StageLayout;
-  /** Opens the menu of the node at that place of the window. Undefined on a stage without menus. */
+  /** Opens the menu of the node at that place of the window. Undefined on a stage without menus, which ignores letters. */
   readonly onMore: ((at: Point) => void) | undefined;
+  readonly onMessages: (node: NodeId) => void;
   /** `isByKey`: the focus should return to the node. */
   readonly onClose: (isByKey: boolean) => void;
 }
@@ -33,8 +35,9 @@ const icons = {
 };
 
 /** The most common actions on a node, at the node. It closes after an action, so that Kill does not become Revive under the pointer. */
-export function NodeToolbar({ node, layout, onMore, onClose }: NodeToolbarProps): ReactNode {
+export function NodeToolbar({ node, layout, onMore, onMessages, onClose }: NodeToolbarProps): ReactNode {
   const actions = useActions();
+  const onLetter = useNodeLetters(onMessages, () => onClose(true));
   const world = usePlayground(({ view }) => view.world);
   const view = useThrottledSelector((playground) => playground.view, 250, selectWorld);
   const clock = useThrottledSelector((playground) => playground.clock, 250);
@@ -47,7 +50,11 @@ export function NodeToolbar({ node, layout, onMore, onClose }: NodeToolbarProps)
   if (place === undefined) return null;
   return (
     <NodePopover key={node} layout={layout} place={place} onClose={onClose}>
-      <Toolbar.Root className="node-toolbar" aria-label={`Actions on ${node}`}>
+      <Toolbar.Root
+        className="node-toolbar"
+        aria-label={`Actions on ${node}`}
+        onKeyDown={(event) => onMore !== undefined && !isFocusByPointer() && onLetter(event, node)}
+      >
         {buttons.map(({ key, label }) => {
           const item = itemOfKey(view, node, key, clock);
           return (

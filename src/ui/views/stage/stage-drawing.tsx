@@ -88,7 +88,7 @@ export function StageDrawing({ layout, zoom, mode, map, onArrange }: StageDrawin
     actions.select(target);
     setMenu({ target, at: { x: left + place.x * zoom + 16, y: top + place.y * zoom + 16 } });
   };
-  const keys = useNodeKeys(setTabStop, chooseNode, mode === 'free' ? openMessages : undefined);
+  const keys = useNodeKeys(setTabStop, chooseNode);
   const closeMenu = (): void => {
     setMenu(undefined);
     // The highlight marks the target of the menu.
@@ -173,6 +173,7 @@ export function StageDrawing({ layout, zoom, mode, map, onArrange }: StageDrawin
           layout={enlarged}
           onClose={closeToolbar}
           onFailed={() => closeToolbar(false)}
+          onMessages={openMessages}
           onMore={mode === 'free' ? (at) => setMenu({ target: { type: 'node', node: selected }, at }) : undefined}
         />
       )}

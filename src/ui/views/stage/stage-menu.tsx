@@ -11,7 +11,8 @@ import { useActions, useControl, usePlayground, usePlaygroundStore } from '../..
 import { MessageFields } from '../message-fields.tsx';
 import { clientItems, moveItems, regionItems } from './region-items.ts';
 import type { Point, Target } from './geometry.ts';
-import { MESSAGE_KEY, WRITE_KEY, writeLineFor } from './use-node-keys.ts';
+import { MESSAGE_KEY, WRITE_KEY, writeLineFor } from './node-letters.ts';
+import { useNodeLetters } from './use-node-letters.ts';
 import { useMedia } from '../../widgets/use-media.ts';
 import { useInspection } from '../../state/inspection.ts';
 import { useReviveAll } from '../actions/use-revive-all.ts';
@@ -38,8 +39,15 @@ interface StageMenuProps {
 /** The context menu of a right click, a long press, a key, or of More on the toolbar of a node. */
 export function StageMenu({ request, onClose, onReturnFocus, onMessages }: StageMenuProps) {
   const isNarrow = useMedia('(--narrow)');
+  const onLetter = useNodeLetters(onMessages, onClose);
   if (request === undefined) return null;
   const { target, at } = request;
+  const onKeyDown = (event: KeyboardEvent<HTMLElement>): void => {
+    chooseByKey(event);
+    // Also the letters of the lines under More, and of those that are left out.
+    const isInMainMenu = event.target instanceof Element && event.target.closest('[role=menu]') === event.currentTarget;
+    if (target?.type === 'node' && isInMainMenu && !event.defaultPrevented) onLetter(event, target.node);
+  };
   return (
     <DropdownMenu.Root key={`${at.x} ${at.y}`} open modal={false} onOpenChange={(isOpen) => !isOpen && onClose()}>
       <DropdownMenu.Trigger asChild>
@@ -54,7 +62,7 @@ export function StageMenu({ request, onClose, onReturnFocus, onMessages }: Stage
           sideOffset={2}
           collisionPadding={8}
           aria-label="Actions"
-          onKeyDown={chooseByKey}
+          onKeyDown={onKeyDown}
           onCloseAutoFocus={(event) => {
             event.preventDefault();
             // The command line or a popover may have taken the focus.

@@ -7,7 +7,7 @@ import type { Action } from '../../../../src/core/timeline/run/action.ts';
 import type { ActionGroups, ActionItem } from '../../../../src/ui/views/actions/cluster-actions.ts';
 import { clusterActions } from '../../../../src/ui/views/actions/cluster-actions.ts';
 import { linkActions, nodeActions } from '../../../../src/ui/views/actions/action-list.ts';
-import { NODE_KEYS } from '../../../../src/ui/views/stage/use-node-keys.ts';
+import { NODE_KEYS } from '../../../../src/ui/views/stage/node-letters.ts';
 
 const still = initialView(defaultRunConfig);
 const led = fold(still, [
