@@ -2,6 +2,7 @@ import type { ClientReadMode } from '../core/kv/command.ts';
 import type { NodeId } from '../core/raft/types.ts';
 import { fitTiming } from '../core/timeline/run/fit-timing.ts';
 import { microseconds } from '../core/timeline/run/links.ts';
+import type { Load } from '../core/timeline/run/load.ts';
 import { type Run, RUN_VERSION, type RunConfig } from '../core/timeline/run/run.ts';
 import { Simulator } from '../core/sim/simulator.ts';
 import { leaderLimitUs, LeaderWatch } from './failover.ts';
@@ -102,12 +103,16 @@ export function loadRun(settings: LoadSettings, seed: number): Run | undefined {
   };
 }
 
+export function loadOf({ clients, readShare }: LoadSettings): Load {
+  return { clients, intervalMs: INTERVAL_MS, readShare, maxPending: 1 };
+}
+
 /** Plays to the end of the measurement. */
 function play(
   settings: LoadSettings,
   seed: number,
 ): { readonly simulator: Simulator; readonly result: LoadResult } | undefined {
-  const { nodes, clients, readShare, handlingMs, stragglers } = settings;
+  const { nodes, handlingMs, stragglers } = settings;
   const config = loadConfig(settings);
   const simulator = new Simulator({ seed, config });
   // Rows can be compared only if their leaders are in the same region.
@@ -123,7 +128,7 @@ function play(
   }
   // The leader commits its first entry, and all nodes learn of it.
   simulator.advance(simulator.nowUs + microseconds(2 * broadcastMs(settings)));
-  simulator.act({ type: 'set-load', load: { clients, intervalMs: INTERVAL_MS, readShare, maxPending: 1 } });
+  simulator.act({ type: 'set-load', load: loadOf(settings) });
   const pending: Pending = new Map();
   const warm = playPhase(simulator, settings, warmUp, pending, leader);
   const result = playPhase(simulator, settings, measurement, pending, leader);

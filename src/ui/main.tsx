@@ -32,6 +32,7 @@ import { forScripts } from './state/scripted-control.ts';
 import { restoreSpeed, storeSpeed } from './state/stored-speed.ts';
 import { startTheme } from './widgets/theme.ts';
 import { createFrameScheduler } from './state/frame-scheduler.ts';
+import { saveOnChange } from './state/runs/save-on-change.ts';
 import { UNNAMED } from './state/runs/run-titles.ts';
 import { isNewClusterWished } from '../play/control/workers/new-cluster-wish.ts';
 import { takeIsBesideOtherTab } from '../play/control/workers/node-database.ts';
@@ -124,16 +125,7 @@ function start(control: ClusterControl, options: StartOptions = {}): WiredPlaygr
     // After a reload the page then shows its own cluster.
     remember('link', '', 'sessionStorage');
   });
-  let savedActions = 0;
-  playground.store.subscribe(({ opened, clock, liveTimeline }) => {
-    const { length } = liveTimeline.outline.actions;
-    if (opened === undefined || (clock.replay ?? clock.task) !== undefined || length === savedActions) return;
-    savedActions = length;
-    // When this tab is closed, only the list of saved runs still has the person's changes.
-    playground.actions.attempt(async () =>
-      (await import('./state/runs/links.ts')).saveChanges(playground.store, playground.actions),
-    );
-  });
+  saveOnChange(playground);
   /** A link can hold a run or a token. It can also be pasted into the address of an open page. */
   const openLink = (namesFirstRun = false): void => {
     const hasToken = takeTokenFromAddress();

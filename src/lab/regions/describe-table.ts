@@ -77,8 +77,22 @@ export function describeMethod({ config, outages }: LatencyTable): readonly stri
 const cellOf = (ms: number | undefined): string =>
   ms === undefined || ms === Infinity ? '-' : String(Number(ms.toFixed(1)));
 
-/** All figures for CSV and JSON, one measurement a row, with the head first. */
-export function flattenTable({ rows, outages }: LatencyTable): readonly (readonly string[])[] {
+/** All figures for CSV and JSON, one measurement a row, with the head first. Each row ends with the settings. */
+export function flattenTable(table: LatencyTable): readonly (readonly string[])[] {
+  const { nodes, regions, disk, electionTimeoutMs, heartbeatMs, leases } = table.config;
+  const settings = {
+    nodes,
+    regions: Object.values(regions.nodes).join(', '),
+    'disk sync ms': disk.meanMs,
+    'election timeout': `${electionTimeoutMs.min}–${electionTimeoutMs.max} ms`,
+    'heartbeat ms': heartbeatMs,
+    'lease ms': leases?.durationMs ?? '-',
+  };
+  const values = Object.values(settings).map(String);
+  return listFigures(table).map((row, place) => row.concat(place === 0 ? Object.keys(settings) : values));
+}
+
+function listFigures({ rows, outages }: LatencyTable): readonly (readonly string[])[] {
   const outageRow = (region: string, leader: string, outage: Outage): readonly string[] => [
     'outage',
     leader,

@@ -1,6 +1,6 @@
 import type { ClusterControl } from './cluster-control.ts';
 
-/** A cluster without the methods that act on it: its state, its clock, and its run as a whole. */
+/** A cluster without the methods that act on it or replace its run: its state, its clock, and its run as a whole. */
 export type RunControl = Pick<
   ClusterControl,
   | 'status'
@@ -18,8 +18,9 @@ export type RunControl = Pick<
   | 'step'
   | 'advanceTo'
   | 'setBreakpoints'
-  | 'reset'
-  | 'load'
   | 'endReplay'
   | 'takeBack'
 >;
+
+/** The screen gets it only from the saved runs, which first save the present run. */
+export type ReplacingControl = RunControl & Pick<ClusterControl, 'reset' | 'load'>;

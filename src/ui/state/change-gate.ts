@@ -3,6 +3,7 @@ import { ClusterError } from '../../play/control/cluster-error.ts';
 import { isSimulated } from '../../play/control/clock-status.ts';
 import { loadChunk } from '../../play/control/load-chunk.ts';
 import type { Command } from '../../play/control/commands/command.ts';
+import type { Action } from '../../core/timeline/run/action.ts';
 import { isDemonstration } from './demonstration.ts';
 import type { InputQueue } from './input-queue.ts';
 import type { PlaygroundActions, PlaygroundStore } from './store.ts';
@@ -21,7 +22,8 @@ export interface GateOptions {
 
 type Gate = Pick<PlaygroundActions, 'change'> & {
   readonly branch: (point: Parameters<PlaygroundActions['branch']>[0]) => Promise<void>;
-  readonly undo: () => Promise<void>;
+  /** Resolves to the action that was taken back. */
+  readonly undo: () => Promise<Action | undefined>;
   readonly redo: () => Promise<void>;
 };
 
@@ -54,7 +56,7 @@ export class RealPastError extends ClusterError {}
  * The store's `RunControl` has no actions, so no view can bypass the gate.
  */
 export function createChangeGate({ store, queue, cluster, actions, savesRuns }: GateOptions): Gate {
-  const page = { store, actions, savesRuns };
+  const page = { store, actions, savesRuns, cluster };
   const loadBranches = () => loadChunk(import('./runs/branches.ts'));
   /** The picture stays until the cluster has arrived. */
   const travel = <Result>(work: () => Promise<Result>): Promise<Result> => queue.take(() => queue.during(work));
@@ -108,7 +110,7 @@ export function createChangeGate({ store, queue, cluster, actions, savesRuns }: 
     async undo() {
       if (isDemonstration(store.getState())) {
         actions.notify('info', 'There is nothing to undo.');
-        return;
+        return undefined;
       }
       const { clock, challenge } = store.getState();
       const takeBack = () => (challenge === undefined ? press(() => cluster().takeBack()) : travel(challenge.undo));
@@ -116,6 +118,7 @@ export function createChangeGate({ store, queue, cluster, actions, savesRuns }: 
         ? takeBack()
         : gate.change({ type: 'undo' }, (control) => control.undo()));
       if (undone === undefined) actions.notify('info', 'There is nothing to undo.');
+      return undone;
     },
     async redo() {
       if ((await press(() => cluster().redo())) === undefined) actions.notify('info', 'There is nothing to redo.');

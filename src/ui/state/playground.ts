@@ -355,6 +355,14 @@ function createActions(
       attempt(() => gate.change({ type: 'action', action }, (control) => perform(control, action)));
     },
     undo: () => attempt(gate.undo),
+    undoAndTell: () =>
+      attempt(async () => {
+        const { lastGroup, undoableGroup, real } = store.getState().clock;
+        const undone = await gate.undo();
+        if (undone === undefined) return;
+        const { describeUndone } = await loadChunk(import('../../play/control/commands/run.ts'));
+        notify('info', describeUndone(undone, real === undefined ? lastGroup : undoableGroup));
+      }),
     redo: () => attempt(gate.redo),
     select: (selection) => store.setState({ selection }),
     advise,

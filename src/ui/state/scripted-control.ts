@@ -1,4 +1,4 @@
-import type { RunControl } from '../../play/control/run-control.ts';
+import type { ReplacingControl, RunControl } from '../../play/control/run-control.ts';
 import type { PlaygroundStore } from './store.ts';
 import { updateForScripts } from './scripted-updates.ts';
 
@@ -12,7 +12,7 @@ const passiveCalls: ReadonlySet<PropertyKey> = new Set<keyof RunControl>([
 ]);
 
 /** These calls discard the run, so they need not wait for a restore, which can take minutes. */
-const replacingCalls: ReadonlySet<PropertyKey> = new Set<keyof RunControl>(['reset', 'load']);
+const replacingCalls: ReadonlySet<PropertyKey> = new Set<keyof ReplacingControl>(['reset', 'load']);
 
 /**
  * Returns the cluster as `whitewater.*`. After a call, Auto does not slow down until the person acts on the screen.

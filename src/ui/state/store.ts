@@ -5,7 +5,7 @@ import type { ClockStatus, MissingRun } from '../../play/control/clock-status.ts
 import type { ClusterControl } from '../../play/control/cluster-control.ts';
 import type { ClusterSwitcher } from '../../play/control/cluster-switcher.ts';
 import type { PlayOptions } from '../../play/control/control-options.ts';
-import type { RunControl } from '../../play/control/run-control.ts';
+import type { ReplacingControl, RunControl } from '../../play/control/run-control.ts';
 import type { Speed } from '../../play/control/clock-speed.ts';
 import type { Command } from '../../play/control/commands/command.ts';
 import { pageGate } from '../../play/control/run/frame-gate.ts';
@@ -198,6 +198,8 @@ export interface PlaygroundActions {
   readonly act: (action: Action) => void;
   /** Goes back to the moment before the last action. On a real cluster it performs the inverse action. */
   readonly undo: () => void;
+  /** For the keys, because only the button names what it takes back. */
+  readonly undoAndTell: () => void;
   readonly redo: () => void;
   /** Does work that rebuilds a run. The picture stays meanwhile, and input waits. Rejects as the work does. */
   readonly outOfSight: <Result>(work: () => Promise<Result>) => Promise<Result>;
@@ -207,9 +209,12 @@ export interface PlaygroundActions {
   readonly branch: (point: BranchPoint) => void;
   /**
    * Does work that replaces the present run, after saving that run if a person did something in it. Rejects as the work does. A
-   * `recorded` run that the work begins to replay is saved whole.
+   * `recorded` run that the work begins to replay is saved whole. Every other way into Play opens beside the person's cluster.
    */
-  readonly replaceRun: <Result>(work: () => Promise<Result>, recorded?: Run) => Promise<Result>;
+  readonly replaceRun: <Result>(
+    work: (control: ReplacingControl) => Promise<Result>,
+    recorded?: Run,
+  ) => Promise<Result>;
   /** Runs work that can reject, and shows the message of its error as a notice. */
   readonly attempt: (work: () => Promise<unknown>) => void;
   /**

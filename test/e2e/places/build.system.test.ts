@@ -274,6 +274,6 @@ it.each(['a program', 'a file'])(
     await page.getByRole('link', { name: kind === 'a file' ? 'Inspect' : 'Build', exact: true }).click();
     if (kind === 'a file') await page.getByRole('button', { name: 'A leader fails' }).click();
     else await page.getByRole('button', { name: 'Play with my nodes' }).click();
-    await page.getByText('Your changes to the run from the link are saved').first().waitFor();
+    await page.getByText('Your changes to the run that you had opened are saved').first().waitFor();
   },
 );

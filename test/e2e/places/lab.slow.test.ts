@@ -22,6 +22,18 @@ it('plots how long there is no leader after a crash, and opens a run that shows 
   expect([...consoleErrors, ...pageErrors]).toEqual([]);
 });
 
+it('does not measure an own timeout that is half filled or reversed', async () => {
+  const { page } = await openPausedPlayground({ path: '?lab=timeouts&nodes=3' });
+  await page.getByLabel('Own timeout, least (ms)').fill('800');
+  await page.getByRole('button', { name: 'Measure', exact: true }).click();
+  await page.getByRole('alert').getByText('An own timeout needs both its least and its most time.').waitFor();
+  await page.getByLabel('Own timeout, most (ms)').fill('400');
+  await page.getByRole('button', { name: 'Measure', exact: true }).click();
+  await page.getByRole('alert').getByText('800 ms, is longer than its most time, 400 ms.').waitFor();
+  await page.getByText('These results are for the earlier settings.').waitFor();
+  expect(page.url()).not.toContain('timeout=');
+});
+
 it('measures the settings of the cluster when it is opened from its timeouts', async () => {
   const { page } = await openPausedPlayground({ viewport: { width: 1366, height: 640 } });
   const timing = { electionTimeoutMs: { min: 1_000, max: 2_000 }, heartbeatMs: 100 };

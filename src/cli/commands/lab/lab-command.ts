@@ -12,6 +12,7 @@ import {
   withRegions,
 } from '../../../lab/experiments.ts';
 import type { LabCase, LabSample, LabSettings } from '../../../lab/lab-case.ts';
+import { savedTableOf } from '../../../lab/saved-table.ts';
 import { csvOf, explainDashes, explainGain, hasStalls, jsonLinesOf, summarize, tableOf } from '../../../lab/summary.ts';
 import { type AddCommand, EXIT, reportError, type Terminal } from '../../terminal/terminal.ts';
 import { environmentVariables } from '../../../adapter/server/config/environment-variables.ts';
@@ -200,7 +201,7 @@ async function runLab(name: ExperimentName, flags: LabFlags, terminal: Terminal)
     if (samples.length > 0 || !signal.aborted) summaries.push(summarize(measured, samples));
   }
   terminal.progress('');
-  const table = tableOf(summaries, xTitle);
+  const table = savedTableOf(rows, summaries, { xTitle, isReal });
   const answer = answerOf(name, measurementOf(rows, summaries), !signal.aborted);
   if (flags.csv === true) terminal.note(`${answer}\n`);
   if (flags.csv === true) terminal.out(csvOf(table));
@@ -210,7 +211,7 @@ async function runLab(name: ExperimentName, flags: LabFlags, terminal: Terminal)
     const added = `${settings.latencyMs} ms one way, ${settings.syncMs} ms for a disk sync${slowness}`;
     const real = ['Processes on this machine', ...describeClients(rows)].join(', ');
     terminal.note(isReal ? `${real}. Added: ${added}.\n` : `${describeConditions(name, settings)}\n`);
-    terminal.out(`${formatTable(table)}\n${answer}\n`);
+    terminal.out(`${formatTable(tableOf(summaries, xTitle))}\n${answer}\n`);
     if (remark !== undefined) terminal.note(`${remark}\n`);
     const comparison = isReal ? undefined : compareWithPaper(measurementOf(rows, summaries));
     if (comparison !== undefined) terminal.note(`${comparison}\n`);

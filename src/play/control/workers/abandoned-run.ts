@@ -1,7 +1,10 @@
+import type { Run } from '../../../core/timeline/run/run.ts';
+import { takeLock } from '../browser/locks.ts';
 import type { SavedRun } from '../run/journal.ts';
 import { openRunList } from '../run/run-list.ts';
 import { continueReplay } from '../run/substitute-run.ts';
 import { BrowserJournal } from './browser-journal.ts';
+import { lockOfSlot } from './node-database.ts';
 
 /**
  * Empties the journal of a slot. Resolves to a sentence about its run, if it had one. The journal stays as it is if that run
@@ -19,13 +22,31 @@ export async function abandonSlot(slot: string, signal: AbortSignal): Promise<st
   return 'The earlier cluster was not restored. Its run is saved under Runs.';
 }
 
-/** Adds the run of a cluster that is not restored to the saved runs, with the rest of a replay that was in progress. */
+/** Adds the run of a cluster that is not restored to the saved runs. */
 export async function keepInRuns(saved: SavedRun): Promise<void> {
+  await openRunList().add(wholeRunOf(saved));
+}
+
+/** Passes the run of a slot to `use`, unless a page has that slot. No page can take the slot meanwhile. */
+export async function readFreeSlot(slot: string, use: (run: Run, cluster: string) => Promise<void>): Promise<void> {
+  const release = await takeLock(lockOfSlot(slot));
+  if (release === undefined) return;
+  try {
+    // The next page with that slot reports a journal that cannot be read.
+    const { saved } = await new BrowserJournal(Promise.resolve(slot)).load();
+    if (saved !== undefined) await use(wholeRunOf(saved), saved.cluster);
+  } finally {
+    release();
+  }
+}
+
+/** With the rest of a replay that was in progress. */
+function wholeRunOf(saved: SavedRun): Run {
   const { recording } = continueReplay(saved, { actions: saved.run.actions, powerReturn: undefined });
   const { actions, untilUs } = (saved.hasNoDatabases === true ? saved.recording : undefined) ?? recording;
-  await openRunList().add({
+  return {
     ...saved.run,
     actions: actions.map(({ atUs, action }) => ({ atUs, action })),
     untilUs: Math.max(untilUs, saved.run.untilUs),
-  });
+  };
 }

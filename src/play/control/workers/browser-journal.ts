@@ -5,7 +5,7 @@ import { readItem, writeItem } from '../browser/web-storage.ts';
 import { loadChunk } from '../load-chunk.ts';
 import type { RecordedAction } from '../run/action-log.ts';
 import { keyOf, RECORDING_KEY, RUN_KEY, type RunJournal, type RunStart } from '../run/journal.ts';
-import { slotsOfPage } from './node-database.ts';
+import { MAX_SLOTS, slotsOfPage } from './node-database.ts';
 
 /** The most actions that one write stores before the page can draw again. */
 const ACTIONS_PER_WRITE = 500;
@@ -17,6 +17,14 @@ function clockKeyOf(slot: string): string {
 /** False for a visitor who has only opened links so far. */
 export function hasOwnCluster(): boolean {
   return slotsOfPage.has('slot') || readItem('localStorage', clockKeyOf('slot-1')) !== undefined;
+}
+
+/** The slots of second and further tabs that have had a cluster, apart from this page's own. */
+export function listFurtherSlots(): readonly string[] {
+  const slots = Array.from({ length: MAX_SLOTS - 1 }, (_, place) => `slot-${place + 2}`);
+  return slots.filter(
+    (slot) => slot !== slotsOfPage.get('slot') && readItem('localStorage', clockKeyOf(slot)) !== undefined,
+  );
 }
 
 /**

@@ -45,10 +45,15 @@ export function releaseCluster(cluster: string): void {
 /** How long a reloaded page waits until its former self releases the slot, in real milliseconds. */
 const RELEASE_TIMEOUT_MS = 2_000;
 /** The most open pages of one origin that each keep a cluster. */
-const MAX_SLOTS = 100;
+export const MAX_SLOTS = 100;
 
 /** The page's own cluster, or a run that was opened from a link. */
 export type SlotKind = 'slot' | 'link';
+
+/** The lock of the page that uses the journal of that slot. */
+export function lockOfSlot(slot: string): string {
+  return `whitewater/${slot}`;
+}
 
 const taken = new Map<SlotKind, Promise<string>>();
 /** The slots that this page has, by kind. */
@@ -79,7 +84,7 @@ async function findSlot(kind: SlotKind): Promise<string> {
   const key = `whitewater/${kind}`;
   const own = readItem('sessionStorage', key);
   // Another tab can change the journal of a lost slot, so this page must not write to it again.
-  const take = (slot: string, waitMs = 0): Promise<unknown> => takeLock(`whitewater/${slot}`, waitMs, releaseAndReload);
+  const take = (slot: string, waitMs = 0): Promise<unknown> => takeLock(lockOfSlot(slot), waitMs, releaseAndReload);
   if (own !== undefined && (await take(own, RELEASE_TIMEOUT_MS)) !== undefined) return own;
   for (let number = 1; number <= MAX_SLOTS; number += 1) {
     const slot = `${kind}-${number}`;

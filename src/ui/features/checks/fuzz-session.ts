@@ -62,7 +62,7 @@ export async function replayCounterexample(
   actions: PlaygroundActions,
   { shrunk: { run, failure } }: Counterexample,
 ): Promise<void> {
-  await actions.replaceRun(() => control.load(run), run);
+  await actions.replaceRun((cluster) => cluster.load(run), run);
   const stop = control.subscribe((update) => {
     if (update.type === 'notice') return;
     if (update.type === 'started') {

@@ -60,7 +60,7 @@ function SabotageForm({ close }: { readonly close: () => void }) {
     const wanted = { seed, config: selected.length > 0 ? { ...settings, sabotages: selected } : settings };
     actions.rewind(undefined);
     actions.attempt(async () => {
-      await actions.replaceRun(() => control.reset(wanted));
+      await actions.replaceRun((cluster) => cluster.reset(wanted));
       await control.play({ staysByHand: true });
     });
     close();

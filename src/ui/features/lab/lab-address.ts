@@ -34,7 +34,7 @@ export function experimentIn(search: string): LabAddress | undefined {
   const nodes = Math.round(numberIn('nodes', 1, MAX_NODES, defaults.nodes));
   const latencyMs = numberIn('latency', 0, 1_000, defaults.latencyMs);
   const syncMs = numberIn('sync', 0, 1_000, defaults.syncMs);
-  const [min = 0, max = 0] = (fields.get('timeout') ?? '').split('-').map(Number);
+  const [min = 0, max = 0] = (fields.get('timeout') ?? '').split('-').map((part) => (part === '' ? NaN : Number(part)));
   const isRange = max >= Math.max(1, min) && min >= 0 && max <= 60_000;
   const ownHeartbeatMs = numberIn('heartbeat', 1, 60_000, 0) || undefined;
   const ownLeaseMs = numberIn('lease', 1, 60_000, 0) || undefined;
@@ -71,8 +71,8 @@ function spellRegions(regions: Regions): string {
 }
 
 /** No timer is shorter than a millisecond. */
-export function timeoutRange(one: number, other: number): NonNullable<LabSettings['ownTimeoutMs']> {
-  return { min: Math.max(1, Math.min(one, other)), max: Math.max(1, one, other) };
+export function timeoutRange(min: number, max: number): NonNullable<LabSettings['ownTimeoutMs']> {
+  return { min: Math.max(1, min), max: Math.max(1, max) };
 }
 
 /** Returns the address of the lab with that experiment. */

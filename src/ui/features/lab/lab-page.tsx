@@ -12,6 +12,7 @@ import {
 import type { LabSettings } from '../../../lab/lab-case.ts';
 import type { Experiment } from '../../../lab/experiment.ts';
 import type { Regions } from '../../../core/timeline/regions/regions.ts';
+import { usePlaygroundStore } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { NumberField, numbersOf } from '../../widgets/number-field.tsx';
 import { Page } from '../../widgets/page-layout.tsx';
@@ -25,6 +26,7 @@ import { LabShareDialog } from './lab-share-dialog.tsx';
 import { takeMapRegions, useMapRegions } from './map-regions.ts';
 import { RegionResults } from './region-results.tsx';
 import { Results } from './results.tsx';
+import { LAB_RUN } from './watch-sample.ts';
 import { replaceAddress } from '../../widgets/browser-history.ts';
 import { Translatable } from '../../widgets/translatable.tsx';
 import './lab.css';
@@ -40,7 +42,11 @@ export function LabPage() {
   const onMap = useMapRegions();
   const Chooser = useMedia('(--tablet)') ? Select : Segmented;
   const entries = useStore(entryStore);
-  const enter = useEffectEvent(() => chooseExperiment(onMap));
+  const store = usePlaygroundStore();
+  // The regions of the lab's own run are no new choice.
+  const enter = useEffectEvent(() =>
+    chooseExperiment(store.getState().opened === LAB_RUN ? undefined : takeMapRegions(onMap)),
+  );
   useEffect(() => enter(), []);
   const address = session && labAddress(session);
   useEffect(() => {
@@ -79,11 +85,10 @@ export function LabPage() {
   );
 }
 
-/** An experiment in the address starts at once, unless it is the present one. Without one, the lab follows the regions of the map. */
-function chooseExperiment(onMap: Regions | undefined): void {
+/** An experiment in the address starts at once, unless it is the present one. Without one, the lab follows new regions of the map. */
+function chooseExperiment(regions: Regions | undefined): void {
   const given = experimentIn(location.search);
   const present = labStore.getState().session;
-  const regions = takeMapRegions(onMap);
   const name = present?.name ?? (regions === undefined ? 'timeouts' : 'regions');
   const settings = present?.settings ?? settingsOf(name);
   const next = given ?? { name, settings: withRegions(settings, regions ?? settings.regions) };
@@ -125,6 +130,7 @@ function LabForm({ session, isEdited, setEdited }: LabFormProps) {
   const { name, settings, isRunning } = session;
   const { hasOwnSizes }: Experiment = experiments[name];
   const [regions, setRegions] = useState(settings.regions);
+  const [rangeError, setRangeError] = useState<string>();
   const measure = useRef<HTMLButtonElement>(null);
   // New settings replace a running measurement in one step.
   const offersStop = isRunning && !isEdited;
@@ -133,6 +139,9 @@ function LabForm({ session, isEdited, setEdited }: LabFormProps) {
     if (offersStop) return;
     const valueOf = numbersOf(event.currentTarget);
     const [min, max] = [valueOf('min'), valueOf('max')];
+    const found = findRangeError(min, max);
+    setRangeError(found);
+    if (found !== undefined) return;
     const ownTimeoutMs = min !== undefined && max !== undefined && timeoutRange(min, max);
     const typed = {
       nodes: valueOf('nodes') ?? settings.nodes,
@@ -174,6 +183,11 @@ function LabForm({ session, isEdited, setEdited }: LabFormProps) {
         <NumberField name="sync" label="Disk sync (ms)" initial={settings.syncMs} min={0} max={1_000} />
         {(name === 'timeouts' || name === 'regions') && <OwnTiming settings={settings} />}
       </div>
+      {rangeError !== undefined && (
+        <p className="field-error" role="alert">
+          <Translatable>{rangeError}</Translatable>
+        </p>
+      )}
       {offersStop && (
         <Button
           onClick={() => {
@@ -189,6 +203,14 @@ function LabForm({ session, isEdited, setEdited }: LabFormProps) {
       </Button>
     </form>
   );
+}
+
+function findRangeError(min: number | undefined, max: number | undefined): string | undefined {
+  if (min === undefined && max === undefined) return undefined;
+  if (min === undefined || max === undefined) return 'An own timeout needs both its least and its most time.';
+  return min > max
+    ? `The least time of the own timeout, ${min} ms, is longer than its most time, ${max} ms.`
+    : undefined;
 }
 
 /** Keeps what the person has set, but not the defaults of the last experiment. */

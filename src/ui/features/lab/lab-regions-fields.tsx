@@ -32,7 +32,7 @@ export function LabRegionsFields({ value, onChange, isRequired }: LabRegionsFiel
         const { opened, clock } = store.getState();
         if ((opened ?? clock.file ?? clock.program) !== undefined) await returnToOwnCluster(store, actions);
         const { control } = store.getState();
-        await actions.replaceRun(() => control.reset({ config: configForRegions(regions) }));
+        await actions.replaceRun((cluster) => cluster.reset({ config: configForRegions(regions) }));
         await control.play();
       }
       store.setState({ stageChoice: undefined });

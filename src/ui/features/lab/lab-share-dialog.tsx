@@ -7,7 +7,8 @@ import type { Experiment } from '../../../lab/experiment.ts';
 import { experiments } from '../../../lab/experiments.ts';
 import { regionsConfig } from '../../../lab/regions-config.ts';
 import { flattenTable } from '../../../lab/regions/describe-table.ts';
-import { csvOf, jsonLinesOf, summarize, tableOf } from '../../../lab/summary.ts';
+import { savedTableOf } from '../../../lab/saved-table.ts';
+import { csvOf, jsonLinesOf, summarize } from '../../../lab/summary.ts';
 import type { RunConfig } from '../../../core/timeline/run/run.ts';
 import { copyField } from '../../state/copy-field.ts';
 import { useShown } from '../../state/hooks.ts';
@@ -83,7 +84,7 @@ function PlotData({ session }: { readonly session: LabSession }) {
   return (
     <DataRow
       name={name}
-      table={tableOf(summaries, xTitle)}
+      table={savedTableOf(cases, summaries, { xTitle })}
       answer={answerOfSession(session, summaries)}
       remark={remark}
     />

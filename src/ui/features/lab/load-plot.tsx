@@ -19,13 +19,15 @@ interface LoadPlotProps {
   readonly height: number;
   readonly summaries: readonly Summary[];
   readonly xTitle: string;
+  /** By case: true if it has a run to open. */
+  readonly playable: readonly boolean[];
   readonly onOpen: (place: number) => void;
 }
 
 type Loads = Extract<Summary, { readonly type: 'load' }>;
 
-/** Shows throughput and latency. A click on a point opens its run. */
-export function LoadPlot({ width, height, summaries, xTitle, onOpen }: LoadPlotProps) {
+/** Shows throughput and latency. A click on a point opens its run, if it has one. */
+export function LoadPlot({ width, height, summaries, xTitle, playable, onOpen }: LoadPlotProps) {
   const all = summaries.filter((summary): summary is Loads => summary.type === 'load');
   const measured = all.filter(({ seeds }) => seeds > 0);
   const latencies = measured.flatMap(({ p50Ms, p99Ms }) => [p50Ms, p99Ms]).filter(Number.isFinite);
@@ -100,6 +102,7 @@ export function LoadPlot({ width, height, summaries, xTitle, onOpen }: LoadPlotP
                   all={all}
                   field={field}
                   placeOf={(load) => [x(load.x), Math.min(bottom, scale(load[field]))]}
+                  canOpen={(load) => playable[summaries.indexOf(load)] === true}
                   onOpen={(load) => onOpen(summaries.indexOf(load))}
                 />
               ))}
@@ -107,9 +110,11 @@ export function LoadPlot({ width, height, summaries, xTitle, onOpen }: LoadPlotP
           );
         })}
       </svg>
-      <figcaption>
-        <Translatable>Click a point to watch its cluster.</Translatable>
-      </figcaption>
+      {playable.includes(true) && (
+        <figcaption>
+          <Translatable>Click a point with one client to watch its cluster.</Translatable>
+        </figcaption>
+      )}
     </figure>
   );
 }
@@ -118,10 +123,11 @@ interface LoadLinesProps {
   readonly all: readonly Loads[];
   readonly field: 'perSecond' | 'p50Ms' | 'p99Ms';
   readonly placeOf: (load: Loads) => readonly [x: number, y: number];
+  readonly canOpen: (load: Loads) => boolean;
   readonly onOpen: (load: Loads) => void;
 }
 
-function LoadLines({ all, field, placeOf, onOpen }: LoadLinesProps) {
+function LoadLines({ all, field, placeOf, canOpen, onOpen }: LoadLinesProps) {
   const names = [...new Set(all.map(({ series }) => series))];
   return names.map((name, place) => {
     const points = all.filter((load) => load.series === name && load.seeds > 0 && Number.isFinite(load[field]));
@@ -139,15 +145,15 @@ function LoadLines({ all, field, placeOf, onOpen }: LoadLinesProps) {
         {points.map((load) => {
           const [x, y] = placeOf(load);
           return (
-            // The table has a button for each point.
+            // The table has a button for each point that opens a run.
             <circle
               key={load.x}
-              className="lab-point"
+              className={canOpen(load) ? 'lab-point' : undefined}
               cx={x}
               cy={y}
               r={radius}
               fill={color}
-              onClick={() => onOpen(load)}
+              onClick={canOpen(load) ? () => onOpen(load) : undefined}
             >
               <title>{`${name}, ${load.x}: ${Number(load[field].toPrecision(3)).toLocaleString('en-US')}`}</title>
             </circle>

@@ -4,9 +4,11 @@ import { useStore } from 'zustand';
 import { measurementOf } from '../../../lab/answers/answer.ts';
 import { describeConditions } from '../../../lab/conditions.ts';
 import type { Experiment } from '../../../lab/experiment.ts';
-import { experiments, runOfSample } from '../../../lab/experiments.ts';
+import { experiments } from '../../../lab/experiments.ts';
 import { compareWithPaper, paperGraphs } from '../../../lab/figure-16.ts';
-import type { LabSample } from '../../../lab/lab-case.ts';
+import type { LabCase, LabSample } from '../../../lab/lab-case.ts';
+import { isPlayable, listOffers } from '../../../lab/offered-runs.ts';
+import { savedTableOf } from '../../../lab/saved-table.ts';
 import {
   csvOf,
   explainDashes,
@@ -16,12 +18,9 @@ import {
   noteOf,
   summarize,
   type Summary,
-  tableOf,
 } from '../../../lab/summary.ts';
 import { useActions, usePlaygroundStore } from '../../state/hooks.ts';
-import { openPlace } from '../../state/places.ts';
 import { presentingStore } from '../../state/presenting.ts';
-import { returnToOwnCluster } from '../../state/runs/own-cluster.ts';
 import { Button } from '../../widgets/button.tsx';
 import { download } from '../../widgets/download.ts';
 import { createInk } from '../../widgets/ink.ts';
@@ -30,7 +29,7 @@ import { standaloneMarkup } from '../../widgets/standalone-svg.ts';
 import { Translatable } from '../../widgets/translatable.tsx';
 import { ElectionRates } from './election-rates.tsx';
 import { answerOfSession, type LabSession, progressOf } from './lab-session.ts';
-import { takeMapRegions } from './map-regions.ts';
+import { watchSample } from './watch-sample.ts';
 import { usePlotHeight } from './use-plot-height.ts';
 import { FailoverPlot } from './failover-plot.tsx';
 import { LoadPlot } from './load-plot.tsx';
@@ -42,7 +41,7 @@ const MIN_PLOT_WIDTH = 320;
 /** A presentation enlarges the plot as much as the smallest text of the page. */
 const PRESENTING_ZOOM = 4 / 3;
 
-/** The plot and the table of an experiment. A run that a person chooses in them is replayed in Play. */
+/** The plot and the table of an experiment. A run that a person chooses in them is replayed in Play, beside their cluster. */
 export function Results({ session }: { readonly session: LabSession }) {
   const actions = useActions();
   const store = usePlaygroundStore();
@@ -59,23 +58,9 @@ export function Results({ session }: { readonly session: LabSession }) {
   const comparison = compareWithPaper(measurementOf(cases, summaries));
   const open = (place: number, sample: LabSample | undefined): void => {
     const one = cases[place];
-    const run = one && sample && runOfSample(one, sample);
-    if (run === undefined) return;
-    // The regions of this run are not a new choice for the lab.
-    takeMapRegions(run.config.regions);
-    openPlace('play');
-    actions.attempt(async () => {
-      // The run is one of our nodes, and Play may show a file or the nodes of a program.
-      const { opened, clock } = store.getState();
-      if ((opened ?? clock.file ?? clock.program) !== undefined) await returnToOwnCluster(store, actions);
-      const { control } = store.getState();
-      // The first election and the preparation of the logs would take longer to watch than the crash.
-      const crashedUs = sample?.type === 'failover' ? sample.failover?.crashedUs : undefined;
-      await control.load(run, crashedUs === undefined ? undefined : { atMs: Math.max(0, crashedUs / 1_000 - 1) });
-      await control.play();
-    });
+    if (one !== undefined && sample !== undefined) actions.attempt(() => watchSample({ store, actions }, one, sample));
   };
-  const table = tableOf(summaries, experiment.xTitle);
+  const table = savedTableOf(cases, summaries, { xTitle: experiment.xTitle });
   const gain = explainGain(summaries);
   // The figures change with each sample, so a translated sentence would flicker.
   const offerWhenEnded = (text: string): ReactNode => (isRunning ? text : <Translatable>{text}</Translatable>);
@@ -150,6 +135,7 @@ export function Results({ session }: { readonly session: LabSession }) {
             height={height}
             summaries={summaries}
             xTitle={experiment.xTitle ?? ''}
+            playable={cases.map(isPlayable)}
             onOpen={(place) => open(place, samples[place]?.[0])}
           />
         )}
@@ -163,6 +149,7 @@ export function Results({ session }: { readonly session: LabSession }) {
       {comparison !== undefined && <p className="note">{offerWhenEnded(comparison)}</p>}
       <ResultTable
         table={figuresOf(summaries, experiment.xTitle)}
+        cases={cases}
         summaries={summaries}
         samples={samples}
         onOpen={open}
@@ -177,14 +164,18 @@ export function Results({ session }: { readonly session: LabSession }) {
 
 interface ResultTableProps {
   readonly table: readonly (readonly string[])[];
+  readonly cases: readonly LabCase[];
   readonly summaries: readonly Summary[];
   readonly samples: readonly (readonly LabSample[])[];
   readonly onOpen: (place: number, sample: LabSample | undefined) => void;
 }
 
-function ResultTable({ table: [head = [], ...rows], summaries, samples, onOpen }: ResultTableProps) {
+function ResultTable({ table: [head = [], ...rows], cases, summaries, samples, onOpen }: ResultTableProps) {
   const names = [...new Set(summaries.map(({ series }) => series))];
   const notes = summaries.map(noteOf);
+  const offers = cases.map((one, place) => listOffers(one, samples[place] ?? []));
+  // Known before the first sample, so that the columns do not move.
+  const hasOffers = cases.some(isPlayable);
   return (
     <div className="lab-table">
       <table>
@@ -195,7 +186,7 @@ function ResultTable({ table: [head = [], ...rows], summaries, samples, onOpen }
                 {title}
               </th>
             ))}
-            <th scope="col">Watch</th>
+            {hasOffers && <th scope="col">Watch</th>}
           </tr>
         </thead>
         <tbody>
@@ -211,48 +202,25 @@ function ResultTable({ table: [head = [], ...rows], summaries, samples, onOpen }
                   {cell}
                 </td>
               ))}
-              <td data-title="Watch">
-                <WatchButtons
-                  isLoad={summaries[place]?.type === 'load'}
-                  samples={samples[place] ?? []}
-                  onOpen={(sample) => onOpen(place, sample)}
-                />
-              </td>
+              {hasOffers && (
+                <td data-title="Watch">
+                  {offers[place]?.map(([label, sample]) => (
+                    <Button
+                      key={label}
+                      look="link"
+                      aria-label={`Watch a ${label} run`}
+                      onClick={() => onOpen(place, sample)}
+                    >
+                      {label}
+                    </Button>
+                  ))}
+                  {offers[place]?.length === 0 && '-'}
+                </td>
+              )}
             </tr>
           ))}
         </tbody>
       </table>
     </div>
-  );
-}
-
-interface WatchButtonsProps {
-  readonly isLoad: boolean;
-  readonly samples: readonly LabSample[];
-  readonly onOpen: (sample: LabSample | undefined) => void;
-}
-
-/** Opens a run that shows the result: for crashes a typical one or the worst. */
-function WatchButtons({ isLoad, samples, onOpen }: WatchButtonsProps): ReactNode {
-  const timeOf = (sample: LabSample): number => (sample.type === 'failover' ? (sample.tookMs ?? Infinity) : 0);
-  const button = (label: string, share: number) => (
-    <Button
-      look="link"
-      aria-disabled={samples.length === 0}
-      aria-label={`Watch a ${label} run`}
-      onClick={() => {
-        const inOrder = [...samples].sort((one, other) => timeOf(one) - timeOf(other));
-        onOpen(inOrder[Math.floor((inOrder.length - 1) * share)]);
-      }}
-    >
-      {label}
-    </Button>
-  );
-  if (isLoad) return button('loaded', 0);
-  return (
-    <>
-      {button('typical', 0.5)}
-      {button('slow', 1)}
-    </>
   );
 }

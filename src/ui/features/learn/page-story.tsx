@@ -5,7 +5,7 @@ import { parseStory } from '../../../learn/stories/story.ts';
 import type { Run } from '../../../core/timeline/run/run.ts';
 import { useActions, usePlaygroundStore } from '../../state/hooks.ts';
 import { openPlace } from '../../state/places.ts';
-import { showBeside } from '../../state/runs/links.ts';
+import { saveLaterChanges, showBeside } from '../../state/runs/links.ts';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import { leaveStory } from './leave-story.ts';
 import { StoryScreen } from './story-screen.tsx';
@@ -46,6 +46,7 @@ export function PageStory({
     await actions.outOfSight(async () => {
       const control = await showBeside({ store, actions }, run, story.title);
       const notice = await leaveStory(control, atUs ?? run.untilUs);
+      await saveLaterChanges({ store, actions });
       if (notice !== '') actions.notify('info', notice);
       if (atUs === undefined) await control.play({ staysByHand });
     });

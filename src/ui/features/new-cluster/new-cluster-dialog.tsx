@@ -169,7 +169,7 @@ function NewClusterForm({ request, close }: { readonly request: FormRequest; rea
     actions.rewind(undefined);
     actions.attempt(async () => {
       const wanted = { nodes: valueOf('nodes') ?? draft.nodes, seed: valueOf('seed') ?? seed, config: changes };
-      await actions.replaceRun(() => control.reset(wanted));
+      await actions.replaceRun((cluster) => cluster.reset(wanted));
       if (isByHand) actions.act(GO_ON_BY_HAND);
       else await control.play();
     });

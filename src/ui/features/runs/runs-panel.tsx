@@ -118,7 +118,7 @@ function useRunList() {
   );
   // Another run on the screen has changed the list.
   useEffect(() => {
-    if (isStarted) change(() => saved.savePresent());
+    if (isStarted) change(() => Promise.all([saved.savePresent(), saved.saveClosedTabs()]));
   }, [change, saved, timeline, isStarted]);
   return { saved, read, problem, change };
 }

@@ -2,6 +2,7 @@ import { ClusterError } from '../../../play/control/cluster-error.ts';
 import { loadChunk } from '../../../play/control/load-chunk.ts';
 import { type Command, isClusterCommand } from '../../../play/control/commands/command.ts';
 import { planCommand } from '../../../play/control/commands/plan.ts';
+import type { ReplacingControl } from '../../../play/control/run-control.ts';
 import { programLimitOf } from '../../../exam/browser/program-limits.ts';
 import { branchFrom, type BranchPoint, nameBranch } from '../../../core/timeline/branches/branch.ts';
 import type { Action } from '../../../core/timeline/run/action.ts';
@@ -12,15 +13,17 @@ interface BranchingPage {
   readonly store: PlaygroundStore;
   readonly actions: Pick<PlaygroundActions, 'notify' | 'clusters' | 'show'>;
   readonly savesRuns: boolean;
+  readonly cluster: () => ReplacingControl;
 }
 
 /** Replaces the run with one that is the same up to that point. `purpose` is the action that follows, and names the branch. */
 export async function startBranch(
-  { store, actions, savesRuns }: BranchingPage,
+  { store, actions, savesRuns, cluster }: BranchingPage,
   point: BranchPoint,
   purpose?: Action,
 ): Promise<void> {
-  const { clock, control, timeline } = store.getState();
+  const { clock, timeline } = store.getState();
+  const control = cluster();
   if (clock.program === undefined && savesRuns) {
     await savedRunsOf(store, actions).branch(point, purpose);
     return;

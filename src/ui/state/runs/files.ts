@@ -27,8 +27,7 @@ export async function openFile(
   }
   await clusters.closeFile();
   const { run, remark } = opened.run;
-  await replaceRun(async () => {
-    const { control } = store.getState();
+  await replaceRun(async (control) => {
     await control.load(run);
     if (remark !== undefined) notify('info', remark);
     await control.play({ staysByHand: true });

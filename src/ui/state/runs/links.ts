@@ -1,4 +1,4 @@
-import { decodeLink, type LinkedRun } from '../../../play/control/run/run-link.ts';
+import { decodeLink, encodeLink, type LinkedRun } from '../../../play/control/run/run-link.ts';
 import type { Playground, PlaygroundActions, PlaygroundStore } from '../store.ts';
 import { placementOf } from '../stage-view.ts';
 import { recall, remember } from '../../widgets/memory.ts';
@@ -75,7 +75,9 @@ export async function closeLink(store: PlaygroundStore, actions: PlaygroundActio
 /** Precedes whatever is shown in place of a run from a link, so that a person's changes to it are not lost. */
 export async function leaveLink(store: PlaygroundStore, actions: SavingActions): Promise<void> {
   if (store.getState().opened !== undefined && (await saveChanges(store, actions))) {
-    actions.notify('info', 'Your changes to the run from the link are saved under Runs.', undefined, { type: 'page' });
+    actions.notify('info', 'Your changes to the run that you had opened are saved under Runs.', undefined, {
+      type: 'page',
+    });
   }
 }
 
@@ -123,4 +125,26 @@ export async function showBeside(
   remember('link', title, 'sessionStorage');
   remember('link-run', link === undefined ? '' : `#${link}`, 'sessionStorage');
   return next;
+}
+
+/** As {@link showBeside}, for a run that the page has made and a person can change. Resolves when its cluster has started. */
+export async function startBeside(
+  page: Pick<PlaygroundContextValue, 'store' | 'actions'>,
+  run: Run,
+  title: string,
+): Promise<ClusterControl> {
+  const control = await showBeside(page, run, title, await encodeLink(run));
+  // Only a cluster that has started has a slot, to which the saved run belongs.
+  await control.status();
+  savedRunsOf(page.store, page.actions).startAnew();
+  return control;
+}
+
+/** Saves what a person changes from now on in the run beside the page's own cluster. */
+export async function saveLaterChanges({
+  store,
+  actions,
+}: Pick<PlaygroundContextValue, 'store' | 'actions'>): Promise<void> {
+  remember('link-run', `#${(await encodeLink(await store.getState().control.run())) ?? ''}`, 'sessionStorage');
+  savedRunsOf(store, actions).startAnew();
 }

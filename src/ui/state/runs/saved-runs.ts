@@ -2,10 +2,10 @@ import type { BranchListener } from '../../../play/control/control-options.ts';
 import { ClusterError } from '../../../play/control/cluster-error.ts';
 import type { ClusterUpdate } from '../../../play/control/cluster-update.ts';
 import { hasRun } from '../../../play/control/clock-status.ts';
-import type { RunControl } from '../../../play/control/run-control.ts';
+import type { ReplacingControl, RunControl } from '../../../play/control/run-control.ts';
 import { type ListedRun, openRunList, requireRun, type RunList } from '../../../play/control/run/run-list.ts';
 import { hasOwnActions } from '../../../play/control/run/run-name.ts';
-import { type SlotKind, slotsOfPage } from '../../../play/control/workers/node-database.ts';
+import { slotsOfPage } from '../../../play/control/workers/node-database.ts';
 import {
   branchFrom,
   type BranchPoint,
@@ -18,8 +18,9 @@ import type { Action } from '../../../core/timeline/run/action.ts';
 import type { Run } from '../../../core/timeline/run/run.ts';
 import type { Timeline } from '../../../core/timeline/timeline.ts';
 import type { PlaygroundActions, PlaygroundStore } from '../store.ts';
-import { recall, remember } from '../../widgets/memory.ts';
+import { remember } from '../../widgets/memory.ts';
 import { errorMessage } from '../../../core/base/errors.ts';
+import { saveClosedTabs, savedRunOf } from './slot-runs.ts';
 import { nameInTitle, UNNAMED } from './run-titles.ts';
 
 /** The number of events before a branch that are compared with its parent. An earlier difference changes these, too. */
@@ -58,7 +59,15 @@ export class SavedRuns {
 
   /** Resolves to true if a run other than the present one is saved, once all work so far is done. */
   hasOtherRun(): Promise<boolean> {
-    return this.#exclusive(async () => (await this.list.read()).runs.some(({ id }) => id !== this.#present.id));
+    return this.#exclusive(async () => {
+      await saveClosedTabs(this.list);
+      return (await this.list.read()).runs.some(({ id }) => id !== this.#present.id);
+    });
+  }
+
+  /** Saves the clusters of further tabs that have been closed, because a new page restores only that of the first tab. */
+  saveClosedTabs(): Promise<void> {
+    return this.#exclusive(() => saveClosedTabs(this.list));
   }
 
   /** Saves how far the present run has come, if the page shows a run of its own. */
@@ -70,11 +79,11 @@ export class SavedRuns {
    * Does work that replaces the present run. A run in which a person did nothing is not worth saving: its seed gives it again. A
    * `recorded` run that the work begins to replay is saved whole, because the replay can end early.
    */
-  replace<Result>(work: () => Promise<Result>, recorded?: Run): Promise<Result> {
+  replace<Result>(work: (control: ReplacingControl) => Promise<Result>, recorded?: Run): Promise<Result> {
     return this.#exclusive(async () => {
       const run = await this.#presentRun();
       if (run !== undefined && (this.#present.id !== undefined || hasOwnActions(run))) await this.#savePresent();
-      const result = await work();
+      const result = await work(this.#control);
       this.#present.id = undefined;
       if (this.#options.store.getState().opened !== undefined) {
         // The title was that of the run before.
@@ -161,7 +170,8 @@ export class SavedRuns {
 
   get #present(): { id: string | undefined } {
     const { opened } = this.#options.store.getState();
-    return this.#options.present ?? savedRunOf(opened === undefined ? 'slot' : 'link');
+    const kind = opened === undefined ? 'slot' : 'link';
+    return this.#options.present ?? savedRunOf(slotsOfPage.get(kind) ?? kind);
   }
 
   /** The name of the run that the page shows beside its own cluster, if it has one. */
@@ -176,8 +186,9 @@ export class SavedRuns {
     return opened !== undefined || clock.file !== undefined || clock.program !== undefined;
   }
 
-  get #control(): RunControl {
-    return this.#options.store.getState().control;
+  /** The store hides that a cluster can load a run, so that no other part replaces one without saving it. */
+  get #control(): ReplacingControl {
+    return this.#options.store.getState().control as ReplacingControl;
   }
 
   async #presentRun(): Promise<Run | undefined> {
@@ -207,20 +218,6 @@ export class SavedRuns {
     this.#idle = done.catch(() => undefined);
     return done;
   }
-}
-
-/** Remembers which saved run the page continues. A later page with the same slot restores the same cluster. */
-function savedRunOf(kind: SlotKind): { id: string | undefined } {
-  const key = `saved-run/${slotsOfPage.get(kind) ?? kind}`;
-  return {
-    get id() {
-      const id = recall(key);
-      return id === '' ? undefined : id;
-    },
-    set id(id) {
-      remember(key, id ?? '');
-    },
-  };
 }
 
 /** One for each playground. */

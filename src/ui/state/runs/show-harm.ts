@@ -2,13 +2,11 @@ import { shown } from '../../../core/base/text.ts';
 import { withRules } from '../../../core/check/harm/with-rules.ts';
 import { ClusterError } from '../../../play/control/cluster-error.ts';
 import { loadChunk } from '../../../play/control/load-chunk.ts';
-import { encodeLink } from '../../../play/control/run/run-link.ts';
 import { sabotageNames } from '../../../core/raft/rules.ts';
 import type { PlaygroundContextValue } from '../hooks.ts';
 import { inspectionOf } from '../inspection.ts';
 import { openPlace } from '../places.ts';
-import { showBeside } from './links.ts';
-import { savedRunsOf } from './saved-runs.ts';
+import { startBeside } from './links.ts';
 
 /** At this speed a person can read each step of a script. */
 const MIN_SPEED = 0.05;
@@ -36,16 +34,13 @@ export async function showHarm(
   }
   const run = hasRule ? withRules(comparison.run) : comparison.run;
   const harm = { ...comparison, hasRule };
-  const link = await encodeLink(run);
   openPlace('play');
   await actions.whenShown(() =>
     actions.outOfSight(async () => {
       // Set first, so that the card and its focus stay while the switch changes the run.
       store.setState({ harm });
       try {
-        const control = await showBeside(page, run, hasRule ? 'With the rule' : 'The harm', link);
-        await control.status();
-        savedRunsOf(store, actions).startAnew();
+        const control = await startBeside(page, run, hasRule ? 'With the rule' : 'The harm');
         await control.advanceTo(run.untilUs / 1_000);
       } catch (error) {
         if (store.getState().harm === harm) store.setState({ harm: undefined });

@@ -1,9 +1,7 @@
-import { encodeLink } from '../../../play/control/run/run-link.ts';
 import type { NodeId } from '../../../core/raft/types.ts';
 import { planPreVoteTrial, TRIAL_CUT_US } from '../../../core/timeline/branches/pre-vote-trial.ts';
 import type { PlaygroundContextValue } from '../hooks.ts';
-import { showBeside } from './links.ts';
-import { savedRunsOf } from './saved-runs.ts';
+import { startBeside } from './links.ts';
 
 /** Plays the same partition in a cluster with pre-vote, beside the page's own cluster. */
 export async function tryPreVote(
@@ -13,12 +11,9 @@ export async function tryPreVote(
 ): Promise<void> {
   const { store, actions } = page;
   const run = planPreVoteTrial(store.getState().view.world.nodes, leader, returned);
-  const link = await encodeLink(run);
   await actions.whenShown(() =>
     actions.outOfSight(async () => {
-      const control = await showBeside(page, run, 'With pre-vote', link);
-      await control.status();
-      savedRunsOf(store, actions).startAnew();
+      const control = await startBeside(page, run, 'With pre-vote');
       await control.advanceTo(TRIAL_CUT_US / 1_000 + 1);
     }),
   );

@@ -31,10 +31,9 @@ export function PresetOffer({ width, height }: { readonly width: number; readonl
       : [{ id: 'lab', title: 'As in the lab', regions: inLab }, ...regionPresets];
   const start = (regions: Regions): void =>
     actions.attempt(async () => {
-      const { control } = store.getState();
-      await actions.replaceRun(() => control.reset({ config: configForRegions(regions) }));
+      await actions.replaceRun((control) => control.reset({ config: configForRegions(regions) }));
       actions.show('latency');
-      await control.play();
+      await store.getState().control.play();
     });
   return (
     <div className="map-offer">

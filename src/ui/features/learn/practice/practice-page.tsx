@@ -1,6 +1,5 @@
 import { X } from 'lucide-react';
 import { type ReactNode, useLayoutEffect, useState } from 'react';
-import { encodeLink } from '../../../../play/control/run/run-link.ts';
 import type { Question } from '../../../../learn/practice/question.ts';
 import type { SabotageName } from '../../../../core/raft/rules.ts';
 import { htmlOfStoryFrame } from '../../../state/embed-parts.ts';
@@ -8,9 +7,8 @@ import { useActions, usePlaygroundStore, useShown } from '../../../state/hooks.t
 import { inspectionOf } from '../../../state/inspection.ts';
 import { openChapter, openPlace, placeInAddress, useChapter } from '../../../state/places.ts';
 import { addressOfLink } from '../../../state/runs/copy-link.ts';
-import { showBeside, showLinked } from '../../../state/runs/links.ts';
+import { showLinked, startBeside } from '../../../state/runs/links.ts';
 import { leaveQuestion, QUESTION_RUN, returnToQuestion } from '../../../state/runs/question-return.ts';
-import { savedRunsOf } from '../../../state/runs/saved-runs.ts';
 import { offerReturn, showHarm } from '../../../state/runs/show-harm.ts';
 import { CopyRow } from '../../../views/copy-row.tsx';
 import { IconButton } from '../../../widgets/button.tsx';
@@ -53,9 +51,7 @@ function PageRound({ round }: { readonly round: Round }) {
     openPlace('play');
     await actions.whenShown(() =>
       actions.outOfSight(async () => {
-        const control = await showBeside(page, run, QUESTION_RUN, await encodeLink(run));
-        await control.status();
-        savedRunsOf(store, actions).startAnew();
+        await startBeside(page, run, QUESTION_RUN);
         await showLinked(page, { run, moment: { atUs: run.untilUs } });
       }),
     );
