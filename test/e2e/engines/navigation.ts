@@ -1,8 +1,11 @@
 import type { Tab } from './tab.ts';
 
 const isManual = `location.pathname.includes('/manual/')`;
-/** A page that returns from the back-forward cache still has the watchers of its tab, until it has reloaded. */
-const isNewPlay = `!${isManual} && !('errors' in globalThis)`;
+/**
+ * A page that returns from the back-forward cache still has the watchers of its tab, until it has reloaded. Between two pages, a tab can
+ * show an empty document.
+ */
+const isNewPlay = `!${isManual} && document.querySelector('#root') !== null && !('errors' in globalThis)`;
 
 /** A browser can keep the page in its back-forward cache, unlike after a command of the driver. */
 export function leaveForManual(tab: Tab): Promise<void> {
