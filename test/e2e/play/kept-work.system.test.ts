@@ -165,7 +165,7 @@ it('a write that is typed on a focused node harms no node, and Ctrl-Z says what 
   expect(await listActions()).toEqual(['request']);
 
   await page.keyboard.press('Control+z');
-  await page.getByText('Undone: key=1.').first().waitFor();
+  await page.getByText('Undone: set key to 1.').first().waitFor();
   expect(await listActions()).toEqual([]);
 
   await page.locator('.stage [data-node=n2]').press('Enter');
