@@ -4,7 +4,7 @@ import { mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promise
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { findLocalNodes, findLocalToken, LocalTokens } from '../../src/cli/client/local-tokens.ts';
+import { findLocalNodes, findLocalToken, LocalTokens } from '../../src/adapter/server/system/local-tokens.ts';
 import { parseUrls } from '../../src/cli/client/connection.ts';
 import { isPosix } from '../support/platform.ts';
 

@@ -237,10 +237,13 @@ const clusterFields: Readonly<Record<keyof ClusterFile, string>> = {
   cluster: 'The name of the cluster. Nodes refuse connections from clusters with another name.',
   members: 'The voters of a new cluster. Default: all nodes.',
   data: 'The data folder, relative to the file. Each node has a folder in it.',
-  token: 'The token of clients, with at least 16 characters.',
+  token:
+    'The token of clients, with at least 16 characters. Default without TLS: one that nodes derive from the peer secret, in `client-token` in the data folder.',
   peerSecret:
     'The secret by which the nodes recognise each other, with at least 16 characters. Default: the certificates of `tls`, or else a secret in the data folder.',
   tls: 'PEM files: `{ cert, key, ca }`. `{id}` in a path stands for the node’s id.',
+  authority:
+    'In place of `tls`: the certificate authority that `init` writes, as PEM: `{ cert, key }`. Each node issues its own certificate from it.',
   origins: 'Origins of other websites that may send requests. `*` allows all, if there is a token.',
   limits:
     'Limits of a node: largest request body, client connections, time to send a request or to continue reading a backup, waiting requests of each kind (over HTTP at most `connections`).',

@@ -32,9 +32,10 @@ export class RealTimeClerk {
     return this.#clerk.pendingCount;
   }
 
-  submit(requestId: string, operation: Operation, ownNumber?: OwnNumber): void {
+  /** `waitedUs` is the part of its deadline that has passed already. */
+  submit(requestId: string, operation: Operation, ownNumber?: OwnNumber, waitedUs = 0): void {
     this.#timer ??= setInterval(() => this.#tick(), TICK_MS);
-    this.#apply(this.#clerk.submit(this.#options.nowUs(), requestId, operation, ownNumber));
+    this.#apply(this.#clerk.submit(this.#options.nowUs(), requestId, operation, ownNumber, waitedUs));
   }
 
   handleReply(from: NodeId, reply: ClientReply): void {

@@ -24,7 +24,9 @@ import { AttachServer } from './api/attach-server.ts';
 import { CertificateRenewal } from './certificate-renewal.ts';
 import type { TlsCredentials } from './config/tls-files.ts';
 import { formatHostPort, type HostPort } from './config/addresses.ts';
-import { isError } from '../../core/base/errors.ts';
+import { addDerivedToken, CLIENT_TOKEN } from './config/derived-token.ts';
+import { LocalTokens } from './system/local-tokens.ts';
+import { errorMessage, isError } from '../../core/base/errors.ts';
 
 export interface NodeServerOptions {
   readonly config: ClusterConfig;
@@ -43,11 +45,16 @@ export interface NodeServerOptions {
 
 /** The name of the file in the data folder with the secret that the nodes of a machine share. */
 const PEER_SECRET = 'peer-secret';
+/** The name of the folder in the data folder with the certificates that nodes have issued for themselves. */
+export const CERTIFICATES = 'certificates';
 
 /** A node with its HTTP API, page and WebSockets on one port. */
 export class NodeServer {
   readonly node: ClusterNode;
   readonly api: ApiServer;
+  /** With the derived token, if the node has one. */
+  readonly config: ClusterConfig;
+  #localTokens: LocalTokens | undefined;
   readonly #clientSockets: ClientSockets;
   readonly #attachServer: AttachServer;
   /** Undefined without TLS. */
@@ -65,6 +72,7 @@ export class NodeServer {
     this.#clientSockets = clientSockets;
     this.#attachServer = attachServer;
     const { config, id, tls, logger } = options;
+    this.config = config;
     if (tls === undefined) return;
     if (requestsCertificates(config)) {
       const risk = `${id} asks callers for certificates, and a stranger's certificate can keep it busy for seconds.`;
@@ -73,14 +81,37 @@ export class NodeServer {
     this.#renewal = new CertificateRenewal({ config, id, tls, logger, onRenewed: () => api.setCertificates(tls) });
   }
 
+  /** As {@link open}, but a node without `token` and `tls` derives a token, so that other users of its machine cannot use it. */
+  static async start(options: NodeServerOptions): Promise<NodeServer> {
+    const { config, id, logger } = options;
+    if ((config.token ?? config.tls) !== undefined) return NodeServer.open(options);
+    await checkHosts(config, id);
+    const guarded = await addDerivedToken(config, config.peerSecret ?? (await readFolderSecret(config)));
+    const localTokens = new LocalTokens();
+    // `save` fails for the same reason.
+    await localTokens.prepare().catch(() => undefined);
+    const server = await NodeServer.open({ ...options, config: guarded });
+    server.#localTokens = localTokens;
+    try {
+      const urls = server.api.addresses.map(({ address, port }) => `http://${formatHostPort({ host: address, port })}`);
+      await Promise.all(urls.map((url) => localTokens.save(url, guarded.token, process.pid)));
+    } catch (error) {
+      logger.warn(
+        {},
+        `Clients need the token in ${guarded.tokenFile}, because it could not be saved for them: ${errorMessage(error)}`,
+      );
+    }
+    return server;
+  }
+
   /** Rejects with a StorageError if the disk cannot be used, and with a {@link ListenError} if the port cannot. */
   static async open(options: NodeServerOptions): Promise<NodeServer> {
     const { config, id, joins, tls, logger, version, supervision } = options;
     const { members, nodes, token } = config;
     const isHosted = options.isHosted === true;
     const ownHost = nodes.get(id)?.addresses[0].host ?? '';
-    await checkHosts(id, nodes.get(id)?.listenAddresses ?? []);
-    await restrictDataFolder(config.dataFolder, [PEER_SECRET]);
+    await checkHosts(config, id);
+    await restrictDataFolder(config.dataFolder, [PEER_SECRET, CLIENT_TOKEN, CERTIFICATES]);
     const node = await ClusterNode.open({
       id,
       cluster: config.cluster,
@@ -146,6 +177,8 @@ export class NodeServer {
     } finally {
       this.#clientSockets.close();
       this.#attachServer.close();
+      // Before the port is free, because another user could take it.
+      await this.#localTokens?.clear();
       await this.api.close();
     }
   }
@@ -164,16 +197,20 @@ async function fitConnections(config: ClusterConfig, logger: FastifyBaseLogger):
 }
 
 /** Nodes on one machine share a secret in their data folder, unless the configuration has one or they have certificates. */
-async function readPeerSecret({ peerSecret, tls, dataFolder }: ClusterConfig): Promise<string | undefined> {
-  return (peerSecret ?? tls) === undefined ? readSharedSecret(join(dataFolder, PEER_SECRET)) : peerSecret;
+async function readPeerSecret(config: ClusterConfig): Promise<string | undefined> {
+  return (config.peerSecret ?? config.tls) === undefined ? readFolderSecret(config) : config.peerSecret;
+}
+
+function readFolderSecret({ dataFolder }: ClusterConfig): Promise<string> {
+  return readSharedSecret(join(dataFolder, PEER_SECRET));
 }
 
 /** A node cannot listen at one of its addresses. */
 export class ListenError extends Error {}
 
 /** Rejects with a {@link ListenError} if an address belongs to another machine, so that a wrong id creates no data folder. */
-async function checkHosts(id: NodeId, addresses: readonly HostPort[]): Promise<void> {
-  for (const address of addresses) {
+export async function checkHosts({ nodes }: ClusterConfig, id: NodeId): Promise<void> {
+  for (const address of nodes.get(id)?.listenAddresses ?? []) {
     // Any port will do. For a second process of the same node, the lock of the folder gives the clearer error.
     const probe = createServer((socket) => socket.destroy());
     try {

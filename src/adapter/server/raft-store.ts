@@ -4,7 +4,7 @@ import * as v from 'valibot';
 import type { RequestOutcome } from '../../core/kv/client-message.ts';
 import type { Operation } from '../../core/kv/command.ts';
 import type { MembershipRefusal } from '../../core/raft/membership-change.ts';
-import { type AsyncClient, localClient } from './node/async-client.ts';
+import { type AsyncClient, type HeldWrites, localClient } from './node/async-client.ts';
 import { HttpClient, type HttpRequest, type HttpResponse, NoResponseError } from './net/http-client.ts';
 import { leavesOutcomeUnknown } from './net/problem.ts';
 import type { ClusterConfig } from './config/cluster-config.ts';
@@ -42,7 +42,10 @@ export interface RaftStoreOptions {
    * if the disk belongs to a cluster. Default: false.
    */
   readonly join?: boolean | undefined;
-  /** The secret of clients, at least 16 characters. If other machines can reach a node, it needs `token` and `peerSecret`, or `tls`. */
+  /**
+   * The secret of clients, at least 16 characters. If other machines can reach a node, it needs `token` and `peerSecret`, or `tls`.
+   * Default without `tls`: one that the node derives from the peer secret, and writes to `client-token` in `folder`.
+   */
   readonly token?: string | undefined;
   /** The secret by which the nodes recognise each other, at least 16 characters. Default: a random one in `folder`. */
   readonly peerSecret?: string | undefined;
@@ -72,7 +75,7 @@ export interface RaftStoreOptions {
   readonly client?: {
     /** How long an operation waits for a node before it is sent again. Default: 1,000 ms. */
     readonly attemptTimeoutMs?: number;
-    /** How long an operation is tried in total. {@link RaftStore.close} waits for it, too. Default: 5,000 ms. */
+    /** How long an operation is tried in total, from its call or from the last successful write to its key. Default: 5,000 ms. */
     readonly deadlineMs?: number;
     /** The pause after a refusal. Default: 20 ms. */
     readonly retryDelayMs?: number;
@@ -124,7 +127,7 @@ const temporaryRefusals: ReadonlySet<unknown> = new Set<MembershipRefusal>([
 
 /**
  * A node of a replicated key-value store in this process. It also serves the HTTP API at its addresses. Keys have 1 to 256 bytes,
- * values up to 65,536. Concurrent writes of one client can overtake each other, so await a write before the next one to the same key.
+ * values up to 65,536. Writes to one key take effect in the order of their calls, because each waits for the outcome of the one before.
  *
  * Up to 1,024 writes and 500 linearizable reads run at once, and 10,000 more of each can wait. Further ones fail with `WHITEWATER_UNAVAILABLE`.
  * Reads through the log count as writes here. Appends, and commands on longer values, have limits of their own. Fewer operations can wait if their keys
@@ -204,7 +207,7 @@ export class RaftStore extends StoreMethods {
     let warn = (message: string): void => void earlyWarnings.push(message);
     const logger = pino({ level: 'warn' }, { write: (line) => warn(v.parse(logLineSchema, JSON.parse(line)).msg) });
     const joins = options.join === true || !config.members.includes(id);
-    const server = await NodeServer.open({
+    const server = await NodeServer.start({
       config,
       id,
       tls,
@@ -215,7 +218,7 @@ export class RaftStore extends StoreMethods {
     }).catch((cause: unknown) => {
       throw new RaftStoreError('WHITEWATER_START_FAILED', errorMessage(cause), { cause });
     });
-    const store = new RaftStore(server, config, tls);
+    const store = new RaftStore(server, server.config, tls);
     // Deferred, so that the caller can add its listeners first, and no listener runs during a turn of the node.
     warn = (message) => void setImmediate(() => store.#emit('warning', (listener) => listener(message)));
     for (const message of earlyWarnings) warn(message);
@@ -275,7 +278,7 @@ export class RaftStore extends StoreMethods {
   }
 
   /**
-   * Stops the node. Waits until all operations in progress have ended, which takes at most `client.deadlineMs`. A leader then transfers
+   * Stops the node. Waits until all operations in progress have ended, which takes at most `client.deadlineMs` after the last successful write. A leader then transfers
    * its leadership.
    */
   close(): Promise<void> {
@@ -290,6 +293,7 @@ export class RaftStore extends StoreMethods {
 
   async #close(): Promise<void> {
     this.#end ??= new RaftStoreError('WHITEWATER_CLOSED', `${this.id} is closed.`);
+    await this.waitForWrites();
     await this.#client.waitForIdle();
     this.#unsubscribe();
     this.#reportLeader();
@@ -300,11 +304,16 @@ export class RaftStore extends StoreMethods {
   }
 
   /** @internal */
-  protected async execute(operation: Operation): Promise<RequestOutcome> {
+  protected findOverload(operation: Operation, held: HeldWrites): string | undefined {
+    return this.#client.findOverload(operation, held);
+  }
+
+  /** @internal */
+  protected async execute(operation: Operation, waitedMs: number): Promise<RequestOutcome> {
     const { node } = this.#server;
     const { removal } = node;
     if (removal !== undefined) return { type: 'failed', reason: removal };
-    const outcome = await this.#client.submit(copyOperation(operation));
+    const outcome = await this.#client.submit(copyOperation(operation), undefined, waitedMs);
     if (outcome.type !== 'committed') return { ...outcome, reason: explainFailure(node.status(), outcome.reason) };
     // Other reads need a leader, so only a stale one gets an answer from a node outside the cluster.
     const exclusion = operation.type === 'get' && operation.mode === 'stale' ? node.exclusion : undefined;
@@ -450,6 +459,7 @@ function readOptions(options: RaftStoreOptions): ClusterConfig {
   const { folder, join = false, ...rest }: Readonly<Record<string, unknown>> = Object.fromEntries(defined);
   if (typeof folder !== 'string' || folder === '') throw invalidOption('folder must be a string, and not empty.');
   if (typeof join !== 'boolean') throw invalidOption('join must be true or false.');
+  if ('authority' in rest) throw invalidOption('authority is not an option. Name the files of the node in tls.');
   const read = buildConfig({ ...rest, data: folder }, process.cwd());
   if ('error' in read) throw invalidOption(read.error);
   return read.config;

@@ -12,7 +12,12 @@ import {
 } from '../../adapter/server/net/http-client.ts';
 import { leavesOutcomeUnknown, problemTypeOf } from '../../adapter/server/net/problem.ts';
 import type { ConfiguredAccess } from './configured-access.ts';
-import { findHostedMachines, findLocalNodes, findLocalToken } from './local-tokens.ts';
+import {
+  findHostedMachines,
+  findLocalNodes,
+  findLocalToken,
+  preferLocalNode,
+} from '../../adapter/server/system/local-tokens.ts';
 import { EXIT, reportError, type Terminal } from '../terminal/terminal.ts';
 import { DEFAULT_PORT } from '../../adapter/supervisor/local-defaults.ts';
 import type { NodeId } from '../../core/raft/types.ts';
@@ -66,7 +71,7 @@ export function addConnectionOptions(command: Command, json: string, notes = '')
       // There is no option for the token itself, because other users of the machine can read command lines.
       .option(
         '--token-file <file>',
-        'file that contains the token (default: WHITEWATER_TOKEN, or that of a whitewater cluster of this user)',
+        'file that contains the token (default: WHITEWATER_TOKEN, or that of this user’s node on this machine)',
       )
       .option('--ca <file>', 'CA certificate (PEM); addresses without a scheme then use https')
       .option('--cert <file>', 'client certificate (PEM), instead of a token')
@@ -96,8 +101,8 @@ function requireValidConfig({ configured }: ConnectionFlags): ConfiguredAccess |
 /** An address without a scheme uses TLS if the flags name certificates. */
 export function parseUrls(flags: ConnectionFlags): readonly string[] {
   const configured = requireValidConfig(flags);
-  const { url, ca = configured?.ca, cert } = flags;
-  if (url === undefined && configured !== undefined) return configured.urls;
+  const { url, ca = configured?.ca ?? configured?.authority, cert } = flags;
+  if (url === undefined && configured !== undefined) return configured.urls.map(preferLocalNode);
   const text = url ?? process.env['WHITEWATER_URL'];
   if (text === undefined) return findDefaultUrls(flags);
   const invitation = parseInvitation(text);
@@ -128,16 +133,10 @@ function findHostedToken(flags: ConnectionFlags): string | undefined {
   return 'secret' in invitation ? invitation.secret : findHostedMachines().find(({ url }) => url === first)?.token;
 }
 
-/** Replaces `localhost` by the address of this user's node with that port, if there is one, because only that address gets its token. */
-function preferLocalNode(url: string): string {
-  const local = url.replace(/^http:\/\/localhost(?=:)/, 'http://127.0.0.1');
-  return URL.canParse(local) && findLocalToken(local) !== undefined ? local : url;
-}
-
 /** The URLs of a member, with the scheme of the URLs in `flags`. */
 export function memberUrls(flags: ConnectionFlags, { addresses }: Pick<Member, 'addresses'>): readonly string[] {
   const scheme = parseUrls(flags)[0]?.startsWith('https:') === true ? 'https' : 'http';
-  return addresses.map((address) => `${scheme}://${address}`);
+  return addresses.map((address) => preferLocalNode(`${scheme}://${address}`));
 }
 
 /** An expected failure of a command: a message for the user and the exit code. */
@@ -183,7 +182,8 @@ export async function readAccess(flags: ConnectionFlags, urls = parseUrls(flags)
   }
   const configured = requireValidConfig(flags);
   const { tokenFile, ca = configured?.ca, cert, key } = flags;
-  const plainUrl = (ca ?? cert) === undefined ? undefined : urls.find((url) => url.startsWith('http:'));
+  const authority = ca === undefined ? configured?.authority : undefined;
+  const plainUrl = (ca ?? authority ?? cert) === undefined ? undefined : urls.find((url) => url.startsWith('http:'));
   if (plainUrl !== undefined) {
     throw new CommandError(
       `Certificates are given, but ${plainUrl} has no TLS. Use an https:// address.`,
@@ -195,7 +195,7 @@ export async function readAccess(flags: ConnectionFlags, urls = parseUrls(flags)
     const source = tokenFile ?? 'WHITEWATER_TOKEN';
     throw new CommandError(`${source} has no valid token: printable ASCII characters without spaces.`, EXIT.invalid);
   }
-  const tls: Record<string, string> = {};
+  const tls: Record<string, string> = authority === undefined ? {} : { ca: authority };
   for (const [name, path] of Object.entries({ ca, cert, key })) {
     if (path !== undefined) tls[name] = await readText(path);
   }
@@ -314,6 +314,10 @@ export function responseError(client: HttpClient, response: HttpResponse, { meth
     const isFromLeader = client.fieldOf(response, 'leader') !== undefined;
     if (isFromLeader && typeof detail === 'string') return new UnauthorizedError(detail);
     const problem = client.hasToken ? 'The token is wrong. The right one' : 'The cluster requires a token. It';
+    const tokenFile = client.fieldOf(response, 'tokenFile');
+    if (typeof tokenFile === 'string') {
+      return new UnauthorizedError(`${problem} is in ${tokenFile}. Name that file with --token-file.`);
+    }
     const certificate = client.url.startsWith('https:')
       ? '. Unless the cluster has both token and peerSecret, --cert and --key work too'
       : '';

@@ -219,9 +219,16 @@ export class Clerk {
 
   /**
    * Starts a request. A `requestId` that is still pending is ignored. The request fails at once if the operation exceeds a
-   * limit or the queue is full. For `ownNumber` see {@link OwnNumber}.
+   * limit or the queue is full. For `ownNumber` see {@link OwnNumber}. Only a host that does not rely on
+   * {@link nextDeadlineUs} may pass `waitedUs`, the part of the deadline that has passed already.
    */
-  submit(nowUs: number, requestId: string, operation: Operation, ownNumber?: OwnNumber): readonly ClerkEffect[] {
+  submit(
+    nowUs: number,
+    requestId: string,
+    operation: Operation,
+    ownNumber?: OwnNumber,
+    waitedUs = 0,
+  ): readonly ClerkEffect[] {
     if (this.#pending.has(requestId)) return [];
     this.#emit({ type: 'request-submitted', requestId, operation });
     const problem = checkOperation(operation) ?? this.#checkRoom();
@@ -233,7 +240,7 @@ export class Clerk {
       requestId,
       this.#nextSequence++,
       operation,
-      nowUs + this.#config.deadlineUs,
+      nowUs + this.#config.deadlineUs - waitedUs,
       this.#config.readMode ?? 'log',
       ownNumber,
     );

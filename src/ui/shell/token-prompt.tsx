@@ -54,7 +54,8 @@ function TokenPrompt({ firstProblem, onDone }: TokenPromptProps) {
       <form aria-labelledby="token-title" onSubmit={submit}>
         <h1 id="token-title">This cluster requires a token.</h1>
         <p>
-          Copy it from <code>cluster.yml</code>, or paste the link that Whitewater printed when it started.
+          Copy it from <code>cluster.yml</code> or from <code>client-token</code> in the data folder, or paste the link
+          that Whitewater printed when it started.
         </p>
         <label>
           Token

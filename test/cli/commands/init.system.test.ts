@@ -1,9 +1,11 @@
 import { spawn } from 'node:child_process';
+import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { appendFile, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { RaftClient } from '../../../src/adapter/server/library/raft-client.ts';
 import { eventually } from '../../support/eventually.ts';
 import { reservePorts } from '../../support/free-ports.ts';
 import { type CommandResult, program, RunningCommand } from '../run-whitewater.ts';
@@ -81,7 +83,75 @@ describe('A cluster from whitewater init', () => {
   });
 });
 
+describe('A cluster from whitewater init with addresses of other machines', () => {
+  /** Moves the nodes to this machine, as for members at new addresses. Returns the first port. */
+  async function initHere(...flags: readonly string[]): Promise<number> {
+    expect((await run(['init', '192.0.2.1', '192.0.2.2', ...flags])).code).toBe(0);
+    const port = await reservePorts(2);
+    const text = await readFile(join(folder, 'cluster.yml'), 'utf8');
+    const moved = text.replaceAll(/192\.0\.2\.(\d):4101/g, (_, last) => `127.0.0.1:${port + Number(last) - 1}`);
+    // As an editor on Windows saves it.
+    await writeFile(join(folder, 'cluster.yml'), `\uFEFF${moved.replaceAll('\n', '\r\n')}`);
+    return port;
+  }
+  const readCertificate = (name: string) => readFile(join(folder, 'whitewater-data/certificates', name), 'utf8');
+
+  it('uses TLS with nothing but its file, and keeps each certificate', async () => {
+    const port = await initHere();
+    const [first] = await Promise.all([serve('--id=n1'), serve('--id=n2')]);
+    expect(first.out).toContain(`https://127.0.0.1:${port}`);
+    expect((await run(['put', 'x', '5', ...config])).code).toBe(0);
+    await expect(fetch(`http://127.0.0.1:${port}/health`)).rejects.toThrow();
+
+    const [ca, own] = [await readCertificate('ca.pem'), await readCertificate('n1.pem')];
+    expect(ca).not.toContain('PRIVATE');
+    for (const pem of [ca, own]) expect(new Date(new X509Certificate(pem).validTo).getUTCFullYear()).toBe(9999);
+    const token = /^token: '(\w+)'/m.exec(await readFile(join(folder, 'cluster.yml'), 'utf8'))?.[1];
+    await first.end();
+    await serve('--id=n1');
+    expect(await readCertificate('n1.pem')).toBe(own);
+    const client = await RaftClient.connect({ endpoints: `127.0.0.1:${port}`, token, tls: { ca } });
+    onTestFinished(() => client.close());
+    expect(await client.get('x')).toBe('5');
+  });
+
+  it('issues a new certificate for another authority', async () => {
+    await initHere();
+    await (await serve('--id=n1')).end();
+    await rm(join(folder, 'cluster.yml'));
+    await initHere();
+    await serve('--id=n1');
+    const [ca, own] = await Promise.all([readCertificate('ca.pem'), readCertificate('n1.pem')]);
+    expect(new X509Certificate(own).verify(new X509Certificate(ca).publicKey)).toBe(true);
+  });
+
+  it('names a damaged key by its line, without showing it', async () => {
+    await initHere();
+    const text = await readFile(join(folder, 'cluster.yml'), 'utf8');
+    await writeFile(join(folder, 'cluster.yml'), text.replace(/(?<=PRIVATE KEY-----\s+)\w{9}/, ''));
+    const { code, note } = await run(['serve', '--id=n1']);
+    expect([code, note.replace(/\d+:\d+/, 'LINE')]).toEqual([
+      2,
+      'cluster.yml:LINE: authority.key contains no unencrypted private key in PEM format.\n',
+    ]);
+  });
+
+  it('has no TLS with --no-tls', async () => {
+    const port = await initHere('--no-tls');
+    expect((await serve('--id=n1')).out).toContain(`http://127.0.0.1:${port}`);
+  });
+});
+
 describe('whitewater serve', () => {
+  it('derives a token if the file has none, and says where it is', async () => {
+    const port = await reservePorts(1);
+    await writeFile(join(folder, 'cluster.yml'), `nodes: { n1: '127.0.0.1:${port}' }`);
+    expect((await serve()).out).toMatch(/which is in \S+client-token\.\n$/);
+    expect((await run(['put', 'x', '5', ...config])).code).toBe(0);
+    const { code, note } = await run(['get', 'x', ...config], '', { XDG_STATE_HOME: folder });
+    expect([code, note]).toEqual([2, expect.stringMatching(/^The cluster requires a token. It is in \S+client-token/)]);
+  });
+
   it('points to init if there is no cluster.yml', async () => {
     const { code, note } = await run(['serve']);
     expect(code).toBe(2);

@@ -99,6 +99,11 @@ export class ApiServer {
     return address;
   }
 
+  /** All IP addresses at which it listens. `localhost` can stand for two. */
+  get addresses(): readonly AddressInfo[] {
+    return [...this.#app.addresses(), ...this.#listeners.addresses];
+  }
+
   /** New connections use these certificates. */
   setCertificates(tls: TlsCredentials): void {
     const { server } = this.#app;

@@ -176,16 +176,17 @@ function hasToken({ headers: { authorization = '' } }: Pick<Caller, 'headers'>, 
   return isRight;
 }
 
-export type CallerRules = Pick<AccessRules, 'token' | 'tls'>;
+export type CallerRules = Pick<ClusterConfig, 'token' | 'tokenFile' | 'tls'>;
 
 /** Returns a problem if the caller has neither the token nor a verified certificate. */
-export function checkCaller(request: Caller, { token, tls }: CallerRules): Problem | undefined {
+export function checkCaller(request: Caller, { token, tokenFile, tls }: CallerRules): Problem | undefined {
   const { socket } = request;
   if (token === undefined && tls === undefined) return undefined;
   if (token !== undefined && hasToken(request, token)) return undefined;
   if (tls !== undefined && hasVerifiedCertificate(socket)) return undefined;
   const credentials = token === undefined ? 'a certificate signed by the cluster’s CA' : 'Authorization: Bearer TOKEN';
-  return new Problem('unauthorized', `The request needs ${credentials}.`);
+  const place = tokenFile === undefined ? '' : ` The token is in ${tokenFile}.`;
+  return new Problem('unauthorized', `The request needs ${credentials}.${place}`, { tokenFile });
 }
 
 function isOwnHost(host: string | undefined, { nodes }: AccessRules): boolean {

@@ -38,6 +38,12 @@ export interface TlsFiles {
   readonly ca: string;
 }
 
+/** The certificate and the key of a certificate authority, as PEM. */
+export interface Authority {
+  readonly cert: string;
+  readonly key: string;
+}
+
 export interface ServerLimits {
   /** The largest request body. */
   readonly bodyBytes: number;
@@ -66,9 +72,13 @@ export interface ClusterConfig {
   readonly warnings?: readonly string[];
   /** The secret of clients. */
   readonly token: string | undefined;
+  /** The file with the token, if the node has derived that. */
+  readonly tokenFile?: string;
   /** The secret of the nodes. Undefined: nodes with `tls` use their certificates, others a secret in the data folder. */
   readonly peerSecret: string | undefined;
   readonly tls: TlsFiles | undefined;
+  /** `whitewater serve` issues the files of `tls` from it. */
+  readonly authority?: Authority | undefined;
   /** Origins of other websites that may send requests. `*` stands for all. */
   readonly origins: readonly string[];
   readonly limits: ServerLimits;
@@ -121,6 +131,7 @@ const notTooLong = v.maxLength<string, number, ReturnType<typeof mustHave>>(
   mustHave(`at most ${countOf(MAX_TEXT_LENGTH)} characters`),
 );
 const text = v.pipe(v.string('must be a string'), v.minLength(1, 'must not be empty'), notTooLong);
+const pem = v.string('must be a string');
 const token = v.pipe(
   v.string('must be a string'),
   v.minLength(MIN_TOKEN_LENGTH, mustHave(`at least ${MIN_TOKEN_LENGTH} characters`)),
@@ -193,6 +204,7 @@ export const clusterSchema = v.strictObject(
     token: v.exactOptional(token),
     peerSecret: v.exactOptional(token),
     tls: v.exactOptional(v.strictObject({ cert: text, key: text, ca: text }, object)),
+    authority: v.exactOptional(v.strictObject({ cert: pem, key: pem }, object)),
     origins: v.exactOptional(v.array(text, 'must be a list')),
     limits: v.exactOptional(limits),
     faults: v.exactOptional(v.boolean('must be true or false')),

@@ -24,6 +24,7 @@ import { formatHostPort, isLoopback } from './addresses.ts';
 import { expandHomePaths } from './home-paths.ts';
 import { findLiteralVariables } from './literal-variables.ts';
 import { type Environment, expandSecrets } from './secret-variables.ts';
+import { checkCertificates, checkKey } from './tls-files.ts';
 import { environmentVariables } from './environment-variables.ts';
 
 /** `error` has a line for each error, with its position in the file. */
@@ -163,12 +164,25 @@ function findConflicts(file: ClusterFile, config: ClusterConfig, invalid: Readon
       message: 'peerSecret must differ from token, because clients know the token.',
     });
   }
+  errors.push(...findAuthorityErrors(config));
   // Bytes that are no text do no harm in a comment.
   for (const field of ['cluster', 'data', 'tls'] as const) {
     if (!JSON.stringify(file[field] ?? '').includes('\uFFFD')) continue;
     errors.push({ keys: [field], message: `${field} has bytes that are not UTF-8. Save the file as UTF-8.` });
   }
   return invalid.has('nodes') ? errors : [...errors, ...findMemberErrors(config), ...findDuplicateAddresses(config)];
+}
+
+function findAuthorityErrors({ authority, tls }: ClusterConfig): readonly FieldError[] {
+  if (authority === undefined) return [];
+  if (tls !== undefined) {
+    return [
+      { keys: ['authority'], isKey: true, message: 'authority and tls both give certificates, so delete one of them.' },
+    ];
+  }
+  const ofCert = checkCertificates(authority.cert);
+  const [field, problem] = ofCert === undefined ? ['key', checkKey(authority, 'authority.cert')] : ['cert', ofCert];
+  return problem === undefined ? [] : [{ keys: ['authority', field], message: `authority.${field} ${problem}.` }];
 }
 
 function findMemberErrors({ members, nodes }: ClusterConfig): readonly FieldError[] {
@@ -194,6 +208,7 @@ function addDefaults(file: ClusterFile, folder: string): ClusterConfig {
     token: file.token,
     peerSecret: file.peerSecret,
     tls: tls && { cert: resolve(folder, tls.cert), key: resolve(folder, tls.key), ca: resolve(folder, tls.ca) },
+    authority: file.authority,
     origins: file.origins ?? [],
     limits: { ...defaultLimits, ...file.limits },
     faults: file.faults ?? false,
@@ -267,9 +282,12 @@ function withoutUndefined(values: Readonly<Record<string, unknown>>): Readonly<R
 }
 
 /** Returns an error message if other machines could reach the node without credentials, as a client or as a node. */
-export function checkExposure({ nodes, token, peerSecret, tls }: ClusterConfig, id: NodeId): string | undefined {
+export function checkExposure(
+  { nodes, token, peerSecret, tls, authority }: ClusterConfig,
+  id: NodeId,
+): string | undefined {
   const exposed = nodes.get(id)?.listenAddresses.find(({ host }) => !isLoopback(host));
-  if (exposed === undefined || tls !== undefined) return undefined;
+  if (exposed === undefined || (tls ?? authority) !== undefined) return undefined;
   const missing = [
     ...(token === undefined ? ['token (or WHITEWATER_TOKEN) for clients'] : []),
     ...(peerSecret === undefined ? ['peerSecret (or WHITEWATER_PEER_SECRET) for the other nodes'] : []),

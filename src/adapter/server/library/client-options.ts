@@ -1,10 +1,11 @@
 import { isIP } from 'node:net';
 import * as v from 'valibot';
 import { parseInvitation } from '../../protocol/hosted/invitation.ts';
-import { splitFragment } from '../../protocol/token-source.ts';
+import { splitFragment, type TokenSource } from '../../protocol/token-source.ts';
 import { describeSchemaError } from '../../../core/timeline/run/run-schema.ts';
 import { parseHostPort } from '../config/addresses.ts';
 import type { TlsOptions } from '../net/http-client.ts';
+import { findLocalToken } from '../system/local-tokens.ts';
 import { ClientTls } from './client-tls.ts';
 import { invalidOption } from './store-error.ts';
 
@@ -13,7 +14,8 @@ export interface ClientSettings {
   /** Such as http://127.0.0.1:4101. All have `scheme`. */
   readonly urls: readonly string[];
   readonly scheme: 'http' | 'https';
-  readonly token: string | undefined;
+  /** Without a given token, each dial looks for that of this user's node at its address. */
+  readonly token: TokenSource;
   /** Read it for each connection, because `reloadTls` replaces it. */
   readonly tls: TlsOptions;
   readonly reloadTls: ClientTls['reload'];
@@ -69,7 +71,7 @@ export async function readClientOptions(options: unknown): Promise<ClientSetting
   return {
     urls,
     scheme,
-    token: secret,
+    token: secret ?? findLocalToken,
     get tls() {
       return clientTls.current;
     },

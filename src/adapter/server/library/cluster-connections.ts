@@ -183,7 +183,7 @@ export class ClusterConnections {
   async #dial(endpoint: Endpoint, expected: NodeId): Promise<void> {
     if (endpoint.isClosed || endpoint.dialled !== undefined) return;
     let node = expected;
-    const socket: NodeSocket = new NodeSocket(endpoint.url, this.#settings, {
+    const socket: NodeSocket = new NodeSocket(endpoint.dialledUrl, this.#settings, {
       onReply: (reply) => {
         if (endpoint.socket === socket) this.listener?.onReply(node, reply);
         else this.#onDrainedReply(endpoint, socket, reply);

@@ -2,6 +2,7 @@ import * as v from 'valibot';
 import { errorMessage } from '../../../core/base/errors.ts';
 import type { NodeId } from '../../../core/raft/types.ts';
 import { HttpClient, type HttpResponse, NoResponseError } from '../net/http-client.ts';
+import { preferLocalNode } from '../system/local-tokens.ts';
 import type { ClientSettings } from './client-options.ts';
 import type { NodeSocket } from './node-socket.ts';
 import { RaftStoreError } from './store-error.ts';
@@ -23,23 +24,35 @@ export class Endpoint {
   hasTlsMismatch = false;
   isClosed = false;
   readonly #settings: ClientSettings;
-  readonly #http: HttpClient;
+  #http: HttpClient;
+  #dialledUrl: string;
   #probe: HttpClient | undefined;
 
   constructor(url: string, settings: ClientSettings) {
     this.url = url;
     this.#settings = settings;
-    this.#http = new HttpClient({ urls: [url], token: settings.token, tlsPrefix: 'tls.', connectTimeoutMs: Infinity });
+    this.#dialledUrl = url;
+    this.#http = this.#createHttp();
+  }
+
+  /** The address of the last request. It differs from `url` if `localhost` stands for a node of this user. */
+  get dialledUrl(): string {
+    return this.#dialledUrl;
   }
 
   /** Gets JSON of the expected form. Rejects with a {@link RaftStoreError}. */
   async get<Output>(path: string, schema: v.GenericSchema<unknown, Output>, timeoutMs: number): Promise<Output> {
     const tlsProblem = await this.#settings.reloadTls();
+    this.#followLocalNode();
+    const { hasToken } = this.#http;
     const response = await this.#send(path, timeoutMs, tlsProblem);
     const { status, body } = response;
-    if (status === 401) {
-      const clause = this.#http.hasToken ? 'refuses the token' : 'needs a token, or a certificate that it trusts';
-      throw new RaftStoreError('WHITEWATER_UNAUTHORIZED', joinSentences(`${this.url} ${clause}.`, tlsProblem));
+    // A node that has just started can have saved its token meanwhile.
+    if (status === 401 && hasToken === this.#http.hasToken) {
+      const tokenFile = this.#http.fieldOf(response, 'tokenFile');
+      const clause = hasToken ? 'refuses the token' : 'needs a token, or a certificate that it trusts';
+      const place = typeof tokenFile === 'string' ? `Its token is in ${tokenFile}.` : undefined;
+      throw new RaftStoreError('WHITEWATER_UNAUTHORIZED', joinSentences(`${this.url} ${clause}.`, place, tlsProblem));
     }
     const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), schema), body);
     if (status === 200 && parsed.success) return parsed.output;
@@ -55,6 +68,19 @@ export class Endpoint {
     this.dialled?.close();
     this.#http.close();
     this.#probe?.close();
+  }
+
+  #createHttp(): HttpClient {
+    const { token } = this.#settings;
+    return new HttpClient({ urls: [this.#dialledUrl], token, tlsPrefix: 'tls.', connectTimeoutMs: Infinity });
+  }
+
+  #followLocalNode(): void {
+    const url = typeof this.#settings.token === 'string' ? this.url : preferLocalNode(this.url);
+    if (url === this.#dialledUrl || this.isClosed) return;
+    this.#http.close();
+    this.#dialledUrl = url;
+    this.#http = this.#createHttp();
   }
 
   async #send(path: string, timeoutMs: number, tlsProblem: string | undefined): Promise<HttpResponse> {

@@ -4,6 +4,7 @@ import { WebSocket } from 'ws';
 import type { ClientRead, ClientReply, ClientRequest } from '../../../core/kv/client-message.ts';
 import { MIN_WINDOW_BYTES, requestBytes } from '../../../core/kv/pacer.ts';
 import type { NodeId } from '../../../core/raft/types.ts';
+import { tokenFor } from '../../protocol/token-source.ts';
 import { ClientFrames, CLUSTER_HEADER, decodeClientFrame, NODE_HEADER } from '../api/client-frames.ts';
 import { FLAT_HEADER } from '../api/flat-messages.ts';
 import { MAX_CLIENT_FRAME_BYTES } from '../config/limits.ts';
@@ -44,7 +45,8 @@ export class NodeSocket {
   /** The latest bytes from the node have completed a message or a pong. */
   #hasCompleted = false;
 
-  constructor(url: string, { token, tls }: ClientSettings, { onReply, onProgress }: SocketListener) {
+  constructor(url: string, { token: source, tls }: ClientSettings, { onReply, onProgress }: SocketListener) {
+    const token = tokenFor(source, url);
     const options = {
       ...tls,
       headers: { [FLAT_HEADER]: '1', ...(token !== undefined && { authorization: `Bearer ${token}` }) },

@@ -6,7 +6,7 @@ import type { RequestOutcome } from '../../../core/kv/client-message.ts';
 import { MAX_KEY_BYTES, type Operation } from '../../../core/kv/command.ts';
 import { MAX_LISTED_KEYS } from '../config/limits.ts';
 import { NoResponseError } from '../net/http-client.ts';
-import type { AsyncClient } from '../node/async-client.ts';
+import type { AsyncClient, HeldWrites } from '../node/async-client.ts';
 import { type ClientSettings, readClientOptions } from './client-options.ts';
 import { ClusterConnections } from './cluster-connections.ts';
 import { createSocketClerk } from './socket-clerk.ts';
@@ -17,7 +17,7 @@ import { type CheckedRange, StoreMethods } from './store-methods.ts';
 export interface RaftClientOptions {
   /** Addresses of nodes, as a list or separated by commas: `host:port`, or URLs with `http`, `https`, `ws` or `wss`. One that works is enough. */
   readonly endpoints: string | readonly string[];
-  /** The `token` of the cluster. Default: the one in an endpoint that ends with `#token=TOKEN`, or in an invitation of `whitewater host`. */
+  /** The `token` of the cluster. Default: the one in an endpoint that ends with `#token=TOKEN`, or in an invitation of `whitewater host`, or else that of your own node at a loopback address. */
   readonly token?: string | undefined;
   /** Turns TLS on for all connections, as does an endpoint with `https` or `wss`. `ca`, `cert` and `key` are paths or contents of PEM files. */
   readonly tls?: {
@@ -34,7 +34,7 @@ export interface RaftClientOptions {
   readonly client?: {
     /** How long an operation waits for a node before it goes to the next. Default: 1,000 ms. */
     readonly attemptTimeoutMs?: number;
-    /** How long `connect` and each operation are tried in all. Default: 5,000 ms. */
+    /** How long `connect` and each operation are tried in all. For a write it counts from the last success on its key, if that is later. Default: 5,000 ms. */
     readonly deadlineMs?: number;
     /** The pause after a refusal. Default: 20 ms. */
     readonly retryDelayMs?: number;
@@ -91,7 +91,7 @@ export class RaftClient extends StoreMethods {
   }
 
   /**
-   * Refuses new operations, waits at most `client.deadlineMs` for those in progress, and closes the connections. An open client keeps its
+   * Refuses new operations, waits for those in progress, at most `client.deadlineMs` after the last successful write, and closes the connections. An open client keeps its
    * process running.
    */
   close(): Promise<void> {
@@ -110,8 +110,13 @@ export class RaftClient extends StoreMethods {
   }
 
   /** @internal */
-  protected execute(operation: Operation): Promise<RequestOutcome> {
-    return this.#clerk.submit(operation);
+  protected execute(operation: Operation, waitedMs: number): Promise<RequestOutcome> {
+    return this.#clerk.submit(operation, undefined, waitedMs);
+  }
+
+  /** @internal */
+  protected findOverload(operation: Operation, held: HeldWrites): string | undefined {
+    return this.#clerk.findOverload(operation, held);
   }
 
   /** @internal */
@@ -195,6 +200,7 @@ export class RaftClient extends StoreMethods {
 
   async #close(): Promise<void> {
     this.#closeByMs = performance.now() + this.#settings.deadlineMs;
+    await this.waitForWrites();
     await Promise.allSettled([this.#clerk.waitForIdle(), ...this.#lists]);
     this.#clerk.close();
     this.#connections.close();

@@ -2,8 +2,10 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { RequestOutcome } from '../../../core/kv/client-message.ts';
 import { type Operation, type OperationResult, READ_MODES } from '../../../core/kv/command.ts';
 import { checkOperation } from '../../../core/kv/limits.ts';
+import type { HeldWrites } from '../node/async-client.ts';
 import { ExtraOptions } from './extra-options.ts';
 import { invalidArgument, RaftStoreError } from './store-error.ts';
+import { WriteOrder } from './write-order.ts';
 
 /** Read consistency. All modes except `stale` are linearizable, `lease` only while clocks drift by at most `leases.driftPpm`. Default: `follower` in a {@link RaftStore}, `read-index` in a {@link RaftClient}. */
 export type ReadMode =
@@ -29,6 +31,7 @@ export interface CheckedRange {
 /** The reads and writes that {@link RaftStore} and {@link RaftClient} share. */
 export abstract class StoreMethods {
   readonly #extraOptions = new ExtraOptions();
+  readonly #writes = new WriteOrder((operation, waitedMs) => this.execute(operation, waitedMs));
 
   /** Reads a key. Resolves to undefined if it is absent. `mode` is the consistency of this read. */
   async get(key: string, mode?: ReadMode): Promise<string | undefined> {
@@ -96,8 +99,16 @@ export abstract class StoreMethods {
   /** @internal Throws if no more operations are accepted. */
   protected abstract requireOpen(): void;
 
-  /** @internal Gets only valid operations. */
-  protected abstract execute(operation: Operation): Promise<RequestOutcome>;
+  /** @internal Gets only valid operations. `waitedMs` is the part of the deadline that has passed already. */
+  protected abstract execute(operation: Operation, waitedMs: number): Promise<RequestOutcome>;
+
+  /** @internal Says why there is no room for a further write. */
+  protected abstract findOverload(operation: Operation, held: HeldWrites): string | undefined;
+
+  /** @internal Resolves when all writes have an outcome, also those that still wait for an earlier one. */
+  protected waitForWrites(): Promise<void> {
+    return this.#writes.waitForIdle();
+  }
 
   /** @internal */
   protected abstract list(range: CheckedRange): Promise<readonly string[]>;
@@ -118,7 +129,7 @@ export abstract class StoreMethods {
     if (invalid !== undefined) throw invalidArgument(invalid);
     const { type } = operation;
     if (type !== 'get') this.#extraOptions.check(type === 'compare-and-set' ? 'cas' : type, extra);
-    const outcome = await this.execute(operation);
+    const outcome = await (type === 'get' ? this.execute(operation, 0) : this.#write(operation));
     if (outcome.type !== 'committed') {
       const error = this.errorOf(outcome);
       // A refusal can come at once. A caller that retries without a pause would then block the event loop.
@@ -128,6 +139,13 @@ export abstract class StoreMethods {
     const { result } = outcome;
     if (result.type !== 'refused' && result.type !== 'expired') return result;
     throw new RaftStoreError('WHITEWATER_REFUSED', result.message);
+  }
+
+  #write(operation: Operation): Promise<RequestOutcome> {
+    const writes = this.#writes;
+    // `execute` checks the limits too, but knows no held writes.
+    const reason = writes.count > 0 || writes.isBusy(operation.key) ? this.findOverload(operation, writes) : undefined;
+    return reason === undefined ? writes.submit(operation) : Promise.resolve({ type: 'failed', reason });
   }
 }
 

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { createServer, type Server } from 'node:net';
+import { type AddressInfo, createServer, type Server } from 'node:net';
 import { Server as SecureServer } from 'node:tls';
 import { LISTEN_BACKLOG } from '../config/limits.ts';
 import type { HostPort } from '../config/addresses.ts';
@@ -8,6 +8,7 @@ import type { HostPort } from '../config/addresses.ts';
 export const socketSettings = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 30_000 };
 
 export interface Listeners {
+  readonly addresses: readonly AddressInfo[];
   /** Stops listening. Open connections belong to the server and stay open. */
   close(): void;
 }
@@ -34,5 +35,9 @@ export async function openListeners(server: Server, addresses: readonly HostPort
     close();
     throw error;
   }
-  return { close };
+  return { close, addresses: listeners.map((listener) => listener.address()).filter(isAddressInfo) };
+}
+
+function isAddressInfo(address: ReturnType<Server['address']>): address is AddressInfo {
+  return address !== null && typeof address !== 'string';
 }

@@ -4,7 +4,8 @@ import {
   MAX_SHORT_CHARACTERS,
   type RequestSize,
 } from '../../../core/driver/admission/request-windows.ts';
-import { DEFAULT_MAX_IN_FLIGHT } from '../../../core/kv/limits.ts';
+import { DEFAULT_MAX_QUEUED } from '../../../core/kv/clerk.ts';
+import { DEFAULT_MAX_IN_FLIGHT, SESSION_WINDOW } from '../../../core/kv/limits.ts';
 import type { OwnNumber } from '../../../core/kv/clerk-request.ts';
 import type { ClientRead, ClientReply, ClientRequest, RequestOutcome } from '../../../core/kv/client-message.ts';
 import type { ClientReadMode, Operation, OperationResult } from '../../../core/kv/command.ts';
@@ -41,6 +42,11 @@ const closedUnknown: RequestOutcome = {
   reason: 'The client was closed before the reply, so the write may still happen.',
 };
 
+const waitedTooLong: RequestOutcome = {
+  type: 'failed',
+  reason: 'It was never sent, because an earlier write to its key did not succeed in time.',
+};
+
 /** The clients for HTTP and for RaftStore together stay within the limit of their node, because new reads would overtake refused ones. */
 const MAX_READS_IN_FLIGHT = MAX_WAITING_READS / 2;
 
@@ -67,6 +73,12 @@ interface AsyncClientOptions extends Omit<RealTimeClerkOptions, 'nowUs' | 'onEve
   readonly valueLength?: (key: string) => number;
 }
 
+/** The writes that wait outside an {@link AsyncClient} for an earlier write to their key. */
+export interface HeldWrites {
+  readonly count: number;
+  readonly characters: number;
+}
+
 /** A clerk in real time whose requests are promises. */
 export class AsyncClient {
   readonly #requestIdPrefix: string;
@@ -78,6 +90,8 @@ export class AsyncClient {
   readonly #readMode: ClientReadMode;
   readonly #valueLength: (key: string) => number;
   readonly #pending = new TransientMap<string, PendingRequest>();
+  readonly #maxPending: number;
+  readonly #deadlineUs: number;
   #requestCount = 0;
   #pendingCharacters = 0;
   /** The results of each clerk since it was last idle. */
@@ -88,6 +102,9 @@ export class AsyncClient {
 
   constructor(options: AsyncClientOptions) {
     this.#requestIdPrefix = options.requestIdPrefix ?? `${options.client}-`;
+    const maxInFlight = Math.min(options.maxInFlight ?? DEFAULT_MAX_IN_FLIGHT, SESSION_WINDOW);
+    this.#maxPending = maxInFlight + (options.maxQueued ?? DEFAULT_MAX_QUEUED);
+    this.#deadlineUs = options.deadlineUs;
     this.#readMode = options.readMode ?? 'log';
     this.#valueLength = options.valueLength ?? (() => 0);
     const clerkOptions: RealTimeClerkOptions = {
@@ -125,16 +142,28 @@ export class AsyncClient {
     return this.#pending.size;
   }
 
-  /** Never rejects. A repeated own number shares the outcome of the pending request. `notBefore` must be a number. */
-  submit(operation: Operation, ownNumber?: OwnNumber): Promise<RequestOutcome> {
+  /** Says why there is no room for a further write, if the held ones count too. */
+  findOverload(operation: Operation, held: HeldWrites): string | undefined {
+    if (this.#hasTooMuchData(countOperationCharacters(operation), held.characters)) return TOO_MUCH_DATA;
+    const count = this.#clerks[this.#classify(operation)].pendingCount + held.count;
+    return count < this.#maxPending
+      ? undefined
+      : `Too many requests at once: ${count} writes wait, which is the limit.`;
+  }
+
+  /**
+   * Never rejects. A repeated own number shares the outcome of the pending request. `notBefore` must be a number. `waitedMs` is the part
+   * of its deadline that has passed already.
+   */
+  submit(operation: Operation, ownNumber?: OwnNumber, waitedMs = 0): Promise<RequestOutcome> {
+    if (waitedMs * 1_000 >= this.#deadlineUs) return Promise.resolve(waitedTooLong);
     // The id of an own number is the same in all clients. Other ids must be unique, hence the two separators.
     const requestId = ownNumber === undefined ? this.#createRequestId() : `${ownNumber.client}#${ownNumber.sequence}`;
     return new Promise((resolve) => {
       const pending = this.#pending.get(requestId);
       const characters = countOperationCharacters(operation);
       const kind = this.#classify(operation);
-      const maxCharacters = MAX_WAITING_CHARACTERS * (characters > MAX_SHORT_CHARACTERS ? 1 : SHORT_REQUEST_FACTOR);
-      const isFull = kind !== 'stale' && this.#pendingCharacters >= maxCharacters;
+      const isFull = kind !== 'stale' && this.#hasTooMuchData(characters, 0);
       const refusal = this.#refusal ?? (isFull ? TOO_MUCH_DATA : undefined);
       if (refusal !== undefined) {
         // The request that this one repeats may still be applied.
@@ -159,7 +188,7 @@ export class AsyncClient {
         characters,
         resolvers: [resolve],
       });
-      clerk.submit(requestId, operation, ownNumber);
+      clerk.submit(requestId, operation, ownNumber, waitedMs * 1_000);
     });
   }
 
@@ -206,6 +235,11 @@ export class AsyncClient {
       this.#answer(request, request.isRead || request.sentTo === undefined ? closedUnchanged : closedUnknown);
     }
     this.#pending.clear();
+  }
+
+  #hasTooMuchData(characters: number, heldCharacters: number): boolean {
+    const factor = characters > MAX_SHORT_CHARACTERS ? 1 : SHORT_REQUEST_FACTOR;
+    return this.#pendingCharacters + heldCharacters >= MAX_WAITING_CHARACTERS * factor;
   }
 
   #answer({ resolvers }: PendingRequest, outcome: RequestOutcome): void {

@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto';
-import { LocalTokens } from '../../client/local-tokens.ts';
+import { LocalTokens } from '../../../adapter/server/system/local-tokens.ts';
 import { EtcdError } from '../../../inspect/etcd/etcd-client.ts';
 import type { WatchedEtcdCluster } from '../../../inspect/etcd/watched-cluster.ts';
 import { type AddCommand, EXIT, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';

@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage } from '../../../core/base/errors.ts';
 import type { ClusterFlags } from './cluster-flags.ts';
-import { LocalTokens } from '../../client/local-tokens.ts';
+import { LocalTokens } from '../../../adapter/server/system/local-tokens.ts';
 import { onStopSignal } from '../../terminal/signals.ts';
 import { EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';
 import type { NodeId } from '../../../core/raft/types.ts';

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage } from '../../../core/base/errors.ts';
 import type { ClusterFlags } from './cluster-flags.ts';
 import { findProgram } from './find-program.ts';
-import { LocalTokens } from '../../client/local-tokens.ts';
+import { LocalTokens } from '../../../adapter/server/system/local-tokens.ts';
 import { onStopSignal } from '../../terminal/signals.ts';
 import { EXIT, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';
 import { LocalEtcdCluster } from '../../../inspect/etcd/local-cluster.ts';

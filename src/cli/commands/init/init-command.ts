@@ -9,6 +9,8 @@ Each host becomes one node: n1, n2 and so on. A host is an IP address or a name,
 
 The file contains a new token and a new peer secret, so only you can read it. An existing file is never replaced.
 
+Unless all hosts are loopback addresses, it also contains a certificate authority, and the nodes use TLS.
+
 Output with --json: {"config":"cluster.yml","nodes":[{"node":"n1","address":"10.0.0.1:4101"},…]}. On failure: {"error":"…"}.
 
 Exit codes:
@@ -22,10 +24,11 @@ export const addInitCommand: AddCommand = (program, terminal, exit) => {
     .description('Write a cluster.yml with new secrets, for whitewater serve')
     .option('--config <file>', 'file to write', DEFAULT_CONFIG)
     .option('--faults', 'allow clients to cut and slow links, and tabs to be members')
+    .option('--no-tls', 'do not encrypt the traffic between machines')
     .option('--json', 'print JSON')
     .addHelpText('after', helpText(help))
     .action(async (hosts: readonly string[], flags: InitFlags) => {
       const { init } = await import('./init.ts');
-      exit(init(hosts, flags, terminal));
+      exit(await init(hosts, flags, terminal));
     });
 };

@@ -10,7 +10,8 @@ import {
   MAX_PORT,
   parseHostPort,
 } from '../../../adapter/server/config/addresses.ts';
-import { DEFAULT_CONFIG } from '../../../adapter/server/config/cluster-config.ts';
+import { createAuthority } from '../../../adapter/server/config/authority.ts';
+import { type Authority, DEFAULT_CONFIG } from '../../../adapter/server/config/cluster-config.ts';
 import { parseConfig } from '../../../adapter/server/config/read-config.ts';
 import { writeOutput } from '../../files/output-files.ts';
 import { EXIT, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';
@@ -22,6 +23,8 @@ const SECRET_BYTES = 24;
 export interface InitFlags {
   readonly config: string;
   readonly faults?: true;
+  /** False with `--no-tls`. */
+  readonly tls: boolean;
   readonly json?: true;
 }
 
@@ -30,18 +33,20 @@ interface PlannedNode extends HostPort {
 }
 
 /** Writes a new cluster.yml with one node for each host, and prints the next steps. Returns the exit code. */
-export function init(hosts: readonly string[], flags: InitFlags, terminal: Terminal): number {
+export async function init(hosts: readonly string[], flags: InitFlags, terminal: Terminal): Promise<number> {
   const fail = (message: string): number => reportError(terminal, flags, message, EXIT.invalid);
   const planned = planNodes(hosts);
   if ('error' in planned) return fail(planned.error);
-  const text = formatConfig(planned.nodes, flags.faults === true);
+  const hasTls = flags.tls && planned.nodes.some(({ host }) => !isLoopback(host));
+  const text =
+    formatConfig(planned.nodes, flags.faults === true) + (hasTls ? formatAuthority(await createAuthority()) : '');
   // The reader knows further limits, such as the number of nodes.
   const read = parseConfig(text, flags.config, {});
   if ('error' in read) return fail(`These hosts give an invalid configuration: ${read.error}`);
   const problem = writeOutput({ path: flags.config, inputs: [], replaces: 'nothing', option: '--config' }, text);
   if (problem !== undefined) return fail(problem);
   const nodes = planned.nodes.map((node) => ({ node: node.id, address: formatHostPort(node) }));
-  printResult(terminal, flags, { config: flags.config, nodes }, describeNextSteps(planned.nodes, flags.config));
+  printResult(terminal, flags, { config: flags.config, nodes }, describeNextSteps(planned.nodes, flags.config, hasTls));
   return EXIT.ok;
 }
 
@@ -103,7 +108,17 @@ faults: ${hasFaults}
 `;
 }
 
-function describeNextSteps(nodes: readonly PlannedNode[], path: string): string {
+function formatAuthority({ cert, key }: Authority): string {
+  const indent = (pem: string): string => pem.replaceAll(/^(?=.)/gm, '    ');
+  return `# TLS: each node issues its own certificate from this authority.
+# Never install it in a browser or a system, because every node has its key.
+authority:
+  cert: |
+${indent(cert)}  key: |
+${indent(key)}`;
+}
+
+function describeNextSteps(nodes: readonly PlannedNode[], path: string, hasTls: boolean): string {
   const hosts = new Set(nodes.map(({ host }) => (isLoopback(host) ? '' : host)));
   const isLocal = hosts.has('');
   const pathOnHosts = isLocal ? path : basename(path);
@@ -113,16 +128,21 @@ function describeNextSteps(nodes: readonly PlannedNode[], path: string): string 
     const command = hosts.size === nodes.length ? serve : `${serve} --id ${id}`;
     return isLocal ? `     ${command}` : `     on ${`${host}:`.padEnd(width + 1)}  ${command}`;
   });
+  const first = nodes.slice(0, 1).map(formatHostPort).join('');
   const steps = [
     ...(isLocal ? [] : ['Copy the file to each machine. scp -p keeps it private.']),
     [isLocal ? 'Start each node in its own terminal:' : 'Start all nodes:', ...starts].join('\n'),
     `Check the cluster:\n     whitewater status --config ${quoteWord(path)}${describeOtherShells(path).replaceAll('\n', '\n   ')}`,
-    `Open http://${nodes.slice(0, 1).map(formatHostPort).join('')} and enter the token from the file.`,
+    hasTls
+      ? `Open https://${first}, accept its certificate, and enter the token from the file.`
+      : `Open http://${first} and enter the token from the file.`,
   ];
   return [
-    `Wrote ${path}, with a new token and a new peer secret.\n`,
+    `Wrote ${path}, with a new token${hasTls ? ', peer secret and certificate authority' : ' and a new peer secret'}.\n`,
     ...steps.map((step, at) => `${at + 1}. ${step}`),
-    ...(isLocal ? [] : ['\nThe traffic is not encrypted. For TLS, see docs/operating/security.md.']),
+    ...(isLocal || hasTls
+      ? []
+      : ['\nThe traffic is not encrypted, so others on the network can read the token and the values.']),
     '',
   ].join('\n');
 }

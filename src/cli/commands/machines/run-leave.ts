@@ -4,7 +4,7 @@ import { leaveCluster } from '../../../adapter/hosted/leave.ts';
 import { MachineStartError } from '../../../adapter/hosted/machine-folder.ts';
 import { canLeave, chooseSeat, listSeats, type Seat } from '../../../adapter/hosted/seats.ts';
 import { codeOf, describeFolderError } from '../../../adapter/server/system/system-errors.ts';
-import { stateFolder } from '../../client/local-tokens.ts';
+import { stateFolder } from '../../../adapter/server/system/local-tokens.ts';
 import { describeOtherShells, quoteWord } from '../../terminal/shell-words.ts';
 import { onStopSignal } from '../../terminal/signals.ts';
 import { EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';

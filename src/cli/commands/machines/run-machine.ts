@@ -14,7 +14,7 @@ import { watchStandings } from '../../../adapter/hosted/node-standing.ts';
 import { chooseNetwork, listNetworks } from '../../../adapter/hosted/own-address.ts';
 import { codeOf, describeFolderError } from '../../../adapter/server/system/system-errors.ts';
 import { createPageOpener, describeHostPage, type HostPageFlags } from './host-page.ts';
-import { LocalTokens } from '../../client/local-tokens.ts';
+import { LocalTokens } from '../../../adapter/server/system/local-tokens.ts';
 import { describeArrival, describeElections, describeMachineNews, describeStanding } from './machine-news.ts';
 import { describeDepartures, tellAttendance } from './member-news.ts';
 import { drawQrCode } from '../../terminal/qr-code.ts';

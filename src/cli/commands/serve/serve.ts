@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { setFlagsFromString } from 'node:v8';
 import { StorageError } from '../../../core/driver/ports.ts';
 import type { NodeId } from '../../../core/raft/types.ts';
-import { type ClusterConfig, DEFAULT_CONFIG } from '../../../adapter/server/config/cluster-config.ts';
+import { type ClusterConfig, DEFAULT_CONFIG, type TlsFiles } from '../../../adapter/server/config/cluster-config.ts';
 import { chooseDataFolder } from '../../../adapter/server/disk/choose-data-folder.ts';
 import { checkExposure, readConfigFile } from '../../../adapter/server/config/read-config.ts';
 import { followParent } from '../../../adapter/server/node/hosting.ts';
@@ -11,6 +11,7 @@ import { SupervisedProcess } from '../../../adapter/server/node/supervised-proce
 import { EXIT, reportError, type Terminal } from '../../terminal/terminal.ts';
 import { ListenError, NodeServer, type NodeServerOptions } from '../../../adapter/server/node-server.ts';
 import { errorMessage } from '../../../core/base/errors.ts';
+import { prepareCertificate } from './own-certificate.ts';
 import { checkListenName, findOwnNode } from './own-node.ts';
 import { onStopSignal } from '../../terminal/signals.ts';
 import { createNodeLogger, logLevels } from '../../../adapter/server/system/node-logger.ts';
@@ -56,7 +57,7 @@ export async function serve(flags: ServeFlags, version: string, terminal: Termin
   const { config, id, tls, logger } = prepared;
   let server: NodeServer;
   try {
-    server = await NodeServer.open(prepared);
+    server = await NodeServer.start(prepared);
   } catch (error) {
     if (error instanceof StorageError && error.reason === 'corrupt') {
       const recover = 'Without a majority of intact disks, use whitewater recover.';
@@ -70,7 +71,7 @@ export async function serve(flags: ServeFlags, version: string, terminal: Termin
   const [url = ''] = urls;
   if (flags.json === true) terminal.out(`${JSON.stringify({ type: 'listening', node: id, url, urls })}\n`);
   else if (supervisor === undefined) {
-    terminal.out(`${id} listens at ${urls.join(' and ')}\n${describePage(url, config, flags.config)}`);
+    terminal.out(`${id} listens at ${urls.join(' and ')}\n${describePage(url, server.config, flags.config)}`);
   }
   void checkListenName(config, id).then((warning) => warning !== undefined && logger.warn({}, warning));
   const unfollow = supervisor && followParent(server.node, supervisor);
@@ -102,14 +103,14 @@ export async function serve(flags: ServeFlags, version: string, terminal: Termin
 }
 
 /** Says how to open a page that needs a token. The token itself goes only to a terminal, because other output ends up in logs. */
-function describePage(url: string, { token, tokenVariable }: ClusterConfig, path: string): string {
+function describePage(url: string, { token, tokenVariable, tokenFile }: ClusterConfig, path: string): string {
   if (token === undefined) return '';
   // Containers get their secrets from variables, and Docker logs even the output to a terminal.
   const variable = token === process.env['WHITEWATER_TOKEN'] ? 'WHITEWATER_TOKEN' : tokenVariable;
   if (process.stdout.isTTY && variable === undefined) {
     return `Open its page: ${url}/#token=${encodeURIComponent(token)}\n`;
   }
-  return `Its page at that address asks for the token, which is in ${variable ?? path}.\n`;
+  return `Its page at that address asks for the token, which is in ${variable ?? tokenFile ?? path}.\n`;
 }
 
 async function prepare(
@@ -131,8 +132,6 @@ async function prepare(
   }
   const exposure = checkExposure(config, id);
   if (exposure !== undefined) return { error: exposure };
-  const tls = config.tls === undefined ? { tls: undefined } : await readTlsFiles(config.tls, id);
-  if ('error' in tls) return tls;
   const { WHITEWATER_LOG_LEVEL: level = '' } = process.env;
   if (level !== '' && !logLevels.includes(level)) {
     return { error: `WHITEWATER_LOG_LEVEL must be one of ${logLevels.join(', ')}, but is ${JSON.stringify(level)}.` };
@@ -141,8 +140,12 @@ async function prepare(
   for (const warning of config.warnings ?? []) logger.warn({}, warning);
   const { dataFolder, warning } = chooseDataFolder(config, id);
   if (warning !== undefined) logger.warn({}, warning);
+  const files = await findTlsFiles({ ...config, dataFolder }, id);
+  if (files !== undefined && 'error' in files) return files;
+  const tls = files === undefined ? { tls: undefined } : await readTlsFiles(files, id);
+  if ('error' in tls) return tls;
   return {
-    config: { ...config, dataFolder },
+    config: { ...config, dataFolder, tls: files },
     id,
     joins: flags.join === true,
     ...tls,
@@ -151,4 +154,17 @@ async function prepare(
     isHosted: flags.hosted === true,
     logger,
   };
+}
+
+async function findTlsFiles(
+  config: ClusterConfig,
+  id: NodeId,
+): Promise<TlsFiles | undefined | { readonly error: string }> {
+  if (config.authority === undefined) return config.tls;
+  try {
+    return await prepareCertificate(config, config.authority, id);
+  } catch (error) {
+    if (error instanceof ListenError) return { error: error.message };
+    return { error: `${id} could not issue its certificate: ${errorMessage(error)}` };
+  }
 }

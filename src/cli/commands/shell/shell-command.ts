@@ -6,7 +6,7 @@ import { removeComment, unformatLines } from '../../../play/control/commands/lin
 import type { HttpClient } from '../../../adapter/server/net/http-client.ts';
 import { makeFolder, replaceFile } from '../../../adapter/server/system/durable-writes.ts';
 import { addConnectionOptions, type ConnectionFlags, withClient } from '../../client/connection.ts';
-import { stateFolder } from '../../client/local-tokens.ts';
+import { stateFolder } from '../../../adapter/server/system/local-tokens.ts';
 import { type AddCommand, EXIT, type Terminal } from '../../terminal/terminal.ts';
 import { completeShellLine, listVerbs } from './shell-help.ts';
 import { openSession } from './shell-session.ts';

@@ -26,6 +26,7 @@ export async function attachFromPage(text: string, token?: string): Promise<Atta
     token: knownToken,
     frames: pageFrames,
     openSocket: openNodeSocket,
+    isBrowser: true,
     link: access && (await HostedLink.connect(access, (url) => new WebSocket(url), probeParent)),
     seats: browserSeats,
     recordings: browserRecordings,

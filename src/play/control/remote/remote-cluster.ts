@@ -52,6 +52,8 @@ export interface RemoteClusterOptions {
   readonly token?: string | undefined;
   readonly frames: FrameSource;
   readonly openSocket: OpenSocket;
+  /** False or left out in a command. */
+  readonly isBrowser?: boolean;
   /** The page's clock, microseconds since 1970. */
   readonly nowUs: () => number;
   /** The name of this page's client, which no other client has or had. */
@@ -120,7 +122,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
 
   #connect(address: string, feed: TimelineFeed): RemoteNodes {
     const { continued } = feed;
-    const { token, openSocket, nowUs, link } = this.#options;
+    const { token, openSocket, isBrowser, nowUs, link } = this.#options;
     const hasParent = (node: NodeId): boolean =>
       link?.states.some(({ processes }) => processes.some((process) => process.node === node)) === true;
     return new RemoteNodes({
@@ -130,6 +132,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
       hasParent,
       isAloneWithout: (node) => link?.isAlone === true && !hasParent(node),
       openSocket,
+      isBrowser,
       nowUs,
       past: continued && { originUs: continued.claimed.head.originUs, view: continued.restored.timeline.view },
       onEvents: (stream, events) => feed.add(stream, events),

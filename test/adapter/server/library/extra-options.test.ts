@@ -7,6 +7,7 @@ class Probe extends StoreMethods {
   protected requireOpen(): void {}
   protected execute = (): Promise<never> => Promise.reject(new Error(ACCEPTED));
   protected list = this.execute;
+  protected findOverload = (): undefined => undefined;
 }
 
 const leading = { keys: [], delete: ['k'], set: ['k', 'v'], append: ['k', 'v'], cas: ['k', 'u', 'v'] };

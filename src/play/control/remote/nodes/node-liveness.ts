@@ -1,4 +1,5 @@
 import type { NodeId } from '../../../../core/raft/types.ts';
+import { CertificateAdvice } from './certificate-advice.ts';
 import { LifeSigns } from './life-signs.ts';
 import type { NodeConnection, Frame } from '../../../../adapter/protocol/node-connection.ts';
 import type { KnownWorld } from './known-world.ts';
@@ -35,6 +36,7 @@ export class NodeLiveness {
   /** The supervisor's times of the last changes of each process, the newest first. */
   readonly #changesUs = new Map<NodeId, readonly number[]>();
   readonly #lifeSigns = new LifeSigns();
+  readonly #advice: CertificateAdvice | undefined;
   readonly #options: RemoteNodesOptions;
   readonly #known: KnownWorld;
   readonly #connections: NodeConnections;
@@ -53,6 +55,7 @@ export class NodeLiveness {
     this.#connections = connections;
     this.#contact = contact;
     this.#sender = sender;
+    this.#advice = options.isBrowser === true ? new CertificateAdvice(connections, options.onProblem) : undefined;
   }
 
   /** True if no node runs, and a parent process says so. */
@@ -155,6 +158,7 @@ export class NodeLiveness {
   }
 
   noteLifeSign(node: NodeId, atUs: number): void {
+    this.#advice?.noteLifeSign(node, atUs);
     const machine = this.#known.world?.machines[node];
     if (machine?.status !== 'down' || machine.failure !== undefined) return this.#lifeSigns.forget(node);
     // A page that wakes can hear of a node's end before it has read the events from before that.

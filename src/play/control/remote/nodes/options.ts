@@ -18,6 +18,8 @@ export interface RemoteNodesOptions {
   /** Returns true while the page has lost all machines but one, if that one does not run the node. */
   readonly isAloneWithout?: (node: NodeId) => boolean;
   readonly openSocket: OpenSocket;
+  /** True if a person must accept each certificate that the browser does not trust. */
+  readonly isBrowser?: boolean | undefined;
   /** The page's clock, microseconds since 1970. */
   readonly nowUs: () => number;
   /** Set if the timeline goes on after a stored recording: its moment 0 on the page's clock, and the view at its end. */

@@ -1,10 +1,10 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { isAbsolute, join } from 'node:path';
 import * as v from 'valibot';
-import { restrictToUser } from '../../adapter/server/system/permissions.ts';
-import { makeFolder, replaceFile } from '../../adapter/server/system/durable-writes.ts';
+import { PRIVATE_FILE, restrictToUser } from './permissions.ts';
+import { makeFolder } from './durable-writes.ts';
 
 /** The folder for what the commands remember between two runs. */
 export function stateFolder(): string {
@@ -22,11 +22,13 @@ function homeFolder(): string {
   }
 }
 
+const LOOPBACK_ADDRESS = /^(?:127(?:\.\d+){3}|\[::1\])$/;
+
 function tokenFolder(): string {
   return join(stateFolder(), 'tokens');
 }
 
-/** A file for each port on which `whitewater cluster` has a node. It counts only while that node's process runs. */
+/** A file for each loopback address at which this user has a node. It counts only while that node's process runs. */
 const savedTokenSchema = v.object({
   token: v.string(),
   pid: v.number(),
@@ -40,20 +42,28 @@ const savedTokenSchema = v.object({
 
 type SavedToken = v.InferOutput<typeof savedTokenSchema>;
 
-/** The tokens that `whitewater cluster` saves, so that the other commands of this user find them. */
+/** The tokens of this user's running nodes, so that the user's commands and programs find them. */
 export class LocalTokens {
   /** The text of each file, by path. */
   readonly #written = new Map<string, string>();
   readonly #firstPort: number | undefined;
+  #isPrepared = false;
 
   /** `firstPort` is the port of n1. It joins the nodes of a cluster for {@link findLocalNodes}. */
   constructor(firstPort?: number) {
     this.#firstPort = firstPort;
   }
 
+  /** Creates the folder. A later `save` then writes at once, before the node answers its first request. Rejects as `save` does. */
+  async prepare(): Promise<void> {
+    await makeFolder(tokenFolder());
+    await restrictToUser(stateFolder());
+    this.#isPrepared = true;
+  }
+
   /** Saves the token of the node that listens at a URL. Rejects if the folder is not writable. */
   save(url: string, token: string, pid: number): Promise<void> {
-    return this.#write(`${portOf(new URL(url))}.json`, { token, pid });
+    return this.#write(fileNameOf(new URL(url)), { token, pid });
   }
 
   /** Saves the secret of the hosted cluster that this process serves at a URL. */
@@ -62,8 +72,7 @@ export class LocalTokens {
   }
 
   async #write(name: string, fields: Pick<SavedToken, 'token' | 'pid' | 'hostedUrl'>): Promise<void> {
-    await makeFolder(tokenFolder());
-    await restrictToUser(stateFolder());
+    if (!this.#isPrepared) await this.prepare();
     const startedAt = startTimeOf(fields.pid);
     const firstPort = this.#firstPort;
     const saved: SavedToken = {
@@ -73,7 +82,9 @@ export class LocalTokens {
     };
     const path = join(tokenFolder(), name);
     const text = `${JSON.stringify(saved)}\n`;
-    await replaceFile(path, text);
+    // It needs no sync, because it counts only while the process runs.
+    writeFileSync(`${path}.new`, text, { mode: PRIVATE_FILE });
+    renameSync(`${path}.new`, path);
     this.#written.set(path, text);
   }
 
@@ -93,18 +104,24 @@ export class LocalTokens {
 }
 
 /**
- * Returns the token for the node at a URL if `whitewater cluster` runs it on this machine, as this user. Other servers never get the
- * token: the host and the port must be those of the node, and the node's process must still run.
+ * Returns the token for the node at a URL if this user runs it on this machine. Other servers never get the token: the IP address and
+ * the port must be those of the node, and the node's process must still run.
  */
 export function findLocalToken(address: string): string | undefined {
   const url = new URL(address);
-  // The nodes listen only there. Another user can have the same port at other loopback addresses, to which `localhost` may lead.
-  if (url.hostname !== '127.0.0.1') return undefined;
+  // Another user can have the same port at other loopback addresses, to which `localhost` may lead.
+  if (!LOOPBACK_ADDRESS.test(url.hostname)) return undefined;
   try {
-    return parseRunning(readFileSync(join(tokenFolder(), `${portOf(url)}.json`), 'utf8'))?.token;
+    return parseRunning(readFileSync(join(tokenFolder(), fileNameOf(url)), 'utf8'))?.token;
   } catch {
     return undefined;
   }
+}
+
+/** Replaces `localhost` by the address of this user's node with that port, if there is one, because only that address gets its token. */
+export function preferLocalNode(url: string): string {
+  const local = ['127.0.0.1', '[::1]'].map((host) => url.replace(/^http:\/\/localhost(?=:)/, `http://${host}`));
+  return local.find((one) => one !== url && URL.canParse(one) && findLocalToken(one) !== undefined) ?? url;
 }
 
 /** The URLs of the running nodes in the cluster of this user whose n1 has this port, so that commands work while n1 is down. */
@@ -131,6 +148,11 @@ export function findHostedMachines(): readonly { readonly url: string; readonly 
   } catch {
     return [];
   }
+}
+
+function fileNameOf(url: URL): string {
+  const host = url.hostname === '127.0.0.1' ? '' : `${encodeURIComponent(url.hostname)}-`;
+  return `${host}${portOf(url)}.json`;
 }
 
 function portOf({ port, protocol }: URL): string {
