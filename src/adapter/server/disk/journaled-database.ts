@@ -7,6 +7,7 @@ import { decodeHardState, entryKey, HARD_STATE_KEY } from '../../../core/storage
 import type { RecordOperation } from '../../../core/storage/damage.ts';
 import type { RecordDatabase, WriteOptions } from '../../../core/storage/level-storage.ts';
 import { decodeOperations, JournalError, type JournalRecord, readJournal } from './journal-format.ts';
+import { DatabaseFolder } from './database-folder.ts';
 import { BATCH_BYTES, JournalFile } from './journal-file.ts';
 import { StorageError } from '../../../core/driver/ports.ts';
 import { MAX_JOURNAL_BACKLOG_BYTES } from '../config/limits.ts';
@@ -54,6 +55,8 @@ export class JournaledDatabase implements RecordDatabase {
   readonly #database: ClassicLevel<string, Uint8Array>;
   readonly #folder: string;
   readonly #options: JournalOptions;
+  /** Undefined until the database is opened. The target of {@link copyTo} has none. */
+  #openFolder: DatabaseFolder | undefined;
   #fileBytes = BATCH_BYTES;
   /** They take turns: the first one takes new records, while the database gets those of the second. */
   #files: readonly [JournalFile, JournalFile];
@@ -82,6 +85,9 @@ export class JournaledDatabase implements RecordDatabase {
   async open(): Promise<void> {
     await this.#database.open();
     try {
+      this.#openFolder = new DatabaseFolder(this.#folder);
+      // LevelDB has just moved its log into a table, and replaced the file CURRENT without a sync of the folder.
+      await this.#openFolder.sync();
       this.#fileBytes = this.#options.fileBytes ?? chooseFileBytes(this.#folder);
       const numberRecord = await this.#database.get(NUMBER_KEY);
       this.#number = readNumber(numberRecord);
@@ -100,6 +106,7 @@ export class JournaledDatabase implements RecordDatabase {
       this.#number += records.length;
       if (records.length > 0) await this.#writeToDatabase(splitIntoBatches(records), findBaseIndex(records));
     } catch (error) {
+      this.#openFolder?.close();
       await this.#database.close();
       throw error;
     }
@@ -111,6 +118,9 @@ export class JournaledDatabase implements RecordDatabase {
       if (this.#failure === undefined) await this.#flush();
       await this.#compaction;
     } finally {
+      // The caller of a batch gets its error.
+      await this.#lastBatch.catch(() => undefined);
+      this.#openFolder?.close();
       for (const file of this.#files) file.close();
       await this.#database.close();
     }
@@ -131,7 +141,7 @@ export class JournaledDatabase implements RecordDatabase {
   /**
    * Writes all records to a new database, which then needs no journal. LevelDB still reads files that have lost their names, because it
    * keeps them open. But it cannot create files in a deleted folder, so the journal goes only to the copy. No write may be in progress, and
-   * none may follow.
+   * none may follow. The copy survives a power failure only after the caller has synced its folder.
    */
   async copyTo(target: ClassicLevel<string, Uint8Array>): Promise<void> {
     await this.#checkpoint;
@@ -193,12 +203,19 @@ export class JournaledDatabase implements RecordDatabase {
   /**
    * Writes one batch after the other, and none after a failure. LevelDB would append further ones behind the torn record in its log, where
    * the next start cannot read them (scripts/upstream-quirks/classic-level-loses-writes-after-a-failed-one.sh).
+   *
+   * Resolves when the batch survives a power failure. Each batch gets its own sync of the folder. Otherwise the last batch of a
+   * checkpoint, which declares the journal's records obsolete, could survive without an earlier one.
    */
   #writeBatch(write: () => Promise<void>): Promise<void> {
-    this.#lastBatch = this.#lastBatch.then(write).catch((error: unknown) => {
-      this.#failure ??= { error };
-      throw error;
-    });
+    const sync = async (): Promise<void> => this.#openFolder?.sync();
+    this.#lastBatch = this.#lastBatch
+      .then(write)
+      .then(sync)
+      .catch((error: unknown) => {
+        this.#failure ??= { error };
+        throw error;
+      });
     return this.#lastBatch;
   }
 

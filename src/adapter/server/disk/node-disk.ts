@@ -122,10 +122,9 @@ export class NodeDisk implements NodeStorage {
       const recovered = await storage.load(marked !== 'new' && marked >= 0);
       if (marked === 'new' && recovered.atUs >= 0) throw corruptError(node, 'its durability marker is missing');
       if (marked !== 'new' && recovered.atUs < marked) throw corruptError(node, 'its last writes are gone');
-      if (marked === 'new') {
-        await marker.initialize();
-        await syncFolder(folder);
-      }
+      if (marked === 'new') await marker.initialize();
+      // At each start, because an interrupted one may have created the marker or renamed the database without a sync.
+      await syncFolder(folder);
       marker.record(recovered.atUs);
       const files = await DiskFiles.record(folder, database);
       return new NodeDisk(folder, { database, storage, marker, files }, recovered);
