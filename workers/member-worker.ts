@@ -8,7 +8,8 @@ const service = new MemberService({
   post: (message) => postMessage(message),
   openSocket: openNodeSocket,
   openDisk: async ({ node, cluster, database, hasBegun }) => {
-    const storage = await openBrowserStorage(database, { cluster, node });
+    // The other members rely on this node's votes and entries, also after a power failure.
+    const storage = await openBrowserStorage(database, { cluster, node }, 'strict');
     return { storage, recovered: await storage.load(hasBegun) };
   },
 });

@@ -2,9 +2,12 @@ import { BrowserLevel } from 'browser-level';
 import type { Identity } from './codec.ts';
 import { LevelStorage } from './level-storage.ts';
 
+/** With `strict`, a transaction completes only when the disk has it. With `default`, most browsers do not wait for the disk. */
+type Durability = 'default' | 'strict';
+
 /** The used part of IndexedDB's types. This folder compiles without the types of a browser. */
 interface Connection {
-  transaction(store: string, mode: 'readwrite'): Transaction;
+  transaction(store: string, mode: 'readwrite', options: { readonly durability: Durability }): Transaction;
 }
 
 interface Transaction {
@@ -28,11 +31,17 @@ type EncodedOperation =
  */
 class BatchingBrowserLevel extends BrowserLevel<string, Uint8Array> {
   declare readonly db: Connection;
+  readonly #durability: Durability;
+
+  constructor(databaseName: string, durability: Durability) {
+    super(databaseName, { prefix: '', valueEncoding: 'view' });
+    this.#durability = durability;
+  }
 
   /** abstract-level calls this to write a batch. It writes all operations, or rejects and writes none. */
   _batch(operations: readonly EncodedOperation[]): Promise<void> {
     return new Promise((resolve, reject) => {
-      const transaction = this.db.transaction(this.location, 'readwrite');
+      const transaction = this.db.transaction(this.location, 'readwrite', { durability: this.#durability });
       transaction.oncomplete = () => resolve();
       transaction.onabort = () => reject(transaction.error ?? new Error('The browser gave the write up.'));
       const store = transaction.objectStore(this.location);
@@ -50,11 +59,14 @@ class BatchingBrowserLevel extends BrowserLevel<string, Uint8Array> {
 }
 
 /**
- * A node's disk in an IndexedDB database. Writes survive the worker and the page. Whether they survive a power failure depends on the
- * browser. IndexedDB lets several pages write to one database, so the caller must make sure that only one opens it. Rejects with a
+ * A node's disk in an IndexedDB database. Writes survive the worker and the page. They survive a power failure only with `strict`,
+ * which is slower. IndexedDB lets several pages write to one database, so the caller must make sure that only one opens it. Rejects with a
  * StorageError if it cannot be opened.
  */
-export function openBrowserStorage(databaseName: string, identity: Identity): Promise<LevelStorage> {
-  const database = new BatchingBrowserLevel(databaseName, { prefix: '', valueEncoding: 'view' });
-  return LevelStorage.open(database, identity);
+export function openBrowserStorage(
+  databaseName: string,
+  identity: Identity,
+  durability: Durability = 'default',
+): Promise<LevelStorage> {
+  return LevelStorage.open(new BatchingBrowserLevel(databaseName, durability), identity);
 }
