@@ -26,9 +26,9 @@ vi.mock('browser-level', () => ({
 }));
 
 vi.mock('../../../src/play/member-worker/member-service.ts', () => ({
-  MemberService: function (ports: unknown): void {
+  MemberService: vi.fn(function (ports: unknown) {
     seen.ports.push(ports);
-  },
+  }),
 }));
 
 afterEach(() => {

@@ -1,4 +1,6 @@
 import { ClassicLevel } from 'classic-level';
+import type * as NodeFs from 'node:fs';
+import type * as NodeFsPromises from 'node:fs/promises';
 import { statSync } from 'node:fs';
 import { cp, mkdtemp, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -15,7 +17,7 @@ import { isPosix } from '../../../support/platform.ts';
 const disk = vi.hoisted(() => ({ steps: [] as string[], failure: undefined as Error | undefined }));
 
 vi.mock('node:fs', async (importOriginal) => {
-  const fs = await importOriginal<typeof import('node:fs')>();
+  const fs = await importOriginal<typeof NodeFs>();
   const fsync = (descriptor: number, done: (error: Error | null) => void): void => {
     fs.fsync(descriptor, (error) => {
       if (disk.failure === undefined) disk.steps.push(`sync ${fs.fstatSync(descriptor).ino}`);
@@ -26,7 +28,7 @@ vi.mock('node:fs', async (importOriginal) => {
 });
 
 vi.mock('node:fs/promises', async (importOriginal) => {
-  const fs = await importOriginal<typeof import('node:fs/promises')>();
+  const fs = await importOriginal<typeof NodeFsPromises>();
   const open: typeof fs.open = async (...args) => {
     const file = await fs.open(...args);
     const sync = file.sync.bind(file);
