@@ -24,6 +24,7 @@ import { writeOutputFolder } from '../../files/output-files.ts';
 import { Option } from 'commander';
 import * as v from 'valibot';
 import { chooseOutput } from '../../option-aliases.ts';
+import { type DumpOutput, moveEarlierDump } from './earlier-dump.ts';
 
 /** A node that sends no events for this long counts as frozen, milliseconds. */
 const EVENTS_IDLE_MS = 10_000;
@@ -33,6 +34,9 @@ Writes a folder for each node, and log.html with the recent events of all nodes 
   logs.txt      its log, one entry per line: operation and term, such as SET name1 Sam 0
   metadata.txt  commit length, term and vote
   dump.txt      its recent events, one per line
+
+If you name no folder, an earlier whitewater-dump is first renamed to whitewater-dump-1, the next one to whitewater-dump-2, and so on.
+In a folder that you name, the new files replace the earlier ones.
 
 A node keeps its last 10,000 events since its start, and its log since the last snapshot. If a node is unreachable, the others
 are still written, and the exit code is 5.
@@ -44,6 +48,7 @@ The JSON then has "leftOut" in place of "html", and each node also has "firstInd
 const json = '{"dumped":[{"node":"n1","folder":"…","entries":7},…],"html":"…/log.html"}.';
 
 interface DumpFlags extends ConnectionFlags {
+  readonly output?: string;
   readonly data?: string;
   readonly config?: string;
 }
@@ -59,14 +64,15 @@ export const addDumpCommand: AddCommand = (program, terminal, exit) => {
       new Option('--data <folder>', 'read the data folder of a stopped node or cluster').conflicts(['url', 'config']),
     );
   addConnectionOptions(command, json, help).action(async (argument: string, flags: DumpFlags) => {
-    const folder = chooseOutput(command, argument);
+    const isDefault = command.args.length === 0 && flags.output === undefined;
+    const output: DumpOutput = { folder: chooseOutput(command, argument), isDefault };
     if (flags.data !== undefined) {
       // Other commands start faster without the code of the disk.
       const { dumpStopped } = await import('./dump-stopped.ts');
-      exit(await dumpStopped(flags.data, folder, flags, terminal));
+      exit(await dumpStopped(flags.data, output, flags, terminal));
       return;
     }
-    const code = await withClient(flags, terminal, (client) => dumpCluster(client, folder, flags, terminal));
+    const code = await withClient(flags, terminal, (client) => dumpCluster(client, output, flags, terminal));
     if (code === EXIT.unavailable && flags.json !== true) {
       terminal.note('To dump a stopped node, name its data folder with --data.\n');
     }
@@ -74,7 +80,13 @@ export const addDumpCommand: AddCommand = (program, terminal, exit) => {
   });
 };
 
-async function dumpCluster(client: HttpClient, folder: string, flags: DumpFlags, terminal: Terminal): Promise<number> {
+async function dumpCluster(
+  client: HttpClient,
+  output: DumpOutput,
+  flags: DumpFlags,
+  terminal: Terminal,
+): Promise<number> {
+  const { folder } = output;
   const { members } = await fetchMembers(client);
   const dumps: NodeDump[] = [];
   let code: number = EXIT.ok;
@@ -87,6 +99,7 @@ async function dumpCluster(client: HttpClient, folder: string, flags: DumpFlags,
     try {
       const onProgress: OnProgress = (done, all) => terminal.progress(`${node}: ${done} of ${all} entries …`);
       const dump = await withMember(flags, member, (client) => fetchDump(client, node, onProgress));
+      if (dumps.length === 0) await moveEarlierDump(output, listInputs(flags), terminal);
       await writeFiles(join(folder, node), filesOf(dump), flags);
       dumps.push(dump);
       if (flags.json !== true) terminal.out(`${node}: ${dump.entries.length} entries in ${join(folder, node)}\n`);
@@ -103,6 +116,7 @@ async function dumpCluster(client: HttpClient, folder: string, flags: DumpFlags,
     dumps.flatMap(({ events }) => events),
     (atUs) => new Date(atUs / 1_000).toISOString().slice(0, 23).replace('T', ' '),
   );
+  if (dumps.length === 0) await moveEarlierDump(output, listInputs(flags), terminal);
   await writeFiles(folder, { 'log.html': page }, flags);
   await restrictDataFolder(folder, ['log.html']);
   const dumped = dumps.map(({ node, entries }) => ({ node, folder: join(folder, node), entries: entries.length }));
@@ -159,13 +173,12 @@ function filesOf({ status, entries, events }: NodeDump): Files {
   return { 'logs.txt': formatLog(entries), 'metadata.txt': formatMetadata(status), 'dump.txt': formatEvents(events) };
 }
 
-async function writeFiles(
-  folder: string,
-  files: Files,
-  { config, tokenFile, ca, cert, key }: DumpFlags,
-): Promise<void> {
-  const inputs = [config, tokenFile, ca, cert, key].filter((path) => path !== undefined);
-  const problem = await writeOutputFolder(folder, files, inputs);
+function listInputs({ config, tokenFile, ca, cert, key }: DumpFlags): readonly string[] {
+  return [config, tokenFile, ca, cert, key].filter((path) => path !== undefined);
+}
+
+async function writeFiles(folder: string, files: Files, flags: DumpFlags): Promise<void> {
+  const problem = await writeOutputFolder(folder, files, listInputs(flags));
   if (problem !== undefined) throw new CommandError(problem, EXIT.invalid);
 }
 

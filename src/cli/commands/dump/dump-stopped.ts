@@ -14,6 +14,7 @@ import { CommandError } from '../../client/connection.ts';
 import { readDataFolders } from '../../files/read-data-folders.ts';
 import { EXIT, type OutputOptions, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';
 import { writeOutputFolder } from '../../files/output-files.ts';
+import { type DumpOutput, moveEarlierDump } from './earlier-dump.ts';
 
 /** A node in the JSON of the command. */
 interface Dumped {
@@ -29,7 +30,7 @@ interface Dumped {
 /** `whitewater dump --data`: writes logs.txt and metadata.txt of the nodes in `data`. Resolves to the exit code. */
 export async function dumpStopped(
   data: string,
-  output: string,
+  output: DumpOutput,
   flags: OutputOptions,
   terminal: Terminal,
 ): Promise<number> {
@@ -39,13 +40,14 @@ export async function dumpStopped(
     const { found, leftOut } = await readNodes(folders, terminal);
     if (found.length === 0) throw new CommandError(leftOut.map(describeLeftOut).join('\n'), EXIT.no);
     await requireOutside(
-      found.map(({ node }) => join(output, node)),
+      found.map(({ node }) => join(output.folder, node)),
       [data, ...folders],
     );
     for (const one of leftOut) terminal.note(`${describeLeftOut(one)}\n`);
+    await moveEarlierDump(output, [data, ...folders], terminal);
     const dumped: Dumped[] = [];
-    for (const disk of found) dumped.push(await writeNode(disk, join(output, disk.node), terminal));
-    await restrictDataFolder(output, ['log.html']);
+    for (const disk of found) dumped.push(await writeNode(disk, join(output.folder, disk.node), terminal));
+    await restrictDataFolder(output.folder, ['log.html']);
     printResult(terminal, flags, { dumped, leftOut }, `${dumped.map(describeDumped).join('')}${LOWER_BOUND}\n`);
     return leftOut.length === 0 && dumped.every(({ damage }) => damage === null) ? EXIT.ok : EXIT.no;
   } catch (error) {
