@@ -1,4 +1,6 @@
 import { spawn, type ChildProcess } from 'node:child_process';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import * as v from 'valibot';
@@ -33,7 +35,8 @@ const READY_MS = 30_000;
 async function startWhitewater(nodes: number, args: readonly string[] = []): Promise<BenchCluster> {
   const port = await findFreePorts(nodes + 1);
   const program = join(process.cwd(), 'bin/whitewater.mjs');
-  const options = [program, 'cluster', `--nodes=${nodes}`, `--port=${port}`, '--json', ...args];
+  const data = await mkdtemp(join(tmpdir(), 'whitewater-bench-'));
+  const options = [program, 'cluster', `--nodes=${nodes}`, `--port=${port}`, `--data=${data}`, '--json', ...args];
   const env = { ...process.env, WHITEWATER_TOKEN: TOKEN };
   const child = spawn(process.execPath, options, { stdio: ['ignore', 'pipe', 'inherit'], env });
   const urls = new Map<string, string>();
@@ -58,7 +61,10 @@ async function startWhitewater(nodes: number, args: readonly string[] = []): Pro
       }
     });
   });
-  const end = (): Promise<void> => stop(child, 'SIGINT');
+  const end = async (): Promise<void> => {
+    await stop(child, 'SIGINT');
+    await rm(data, { recursive: true, force: true });
+  };
   try {
     await ready;
   } catch (error) {

@@ -1,4 +1,8 @@
 import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
+import { mkdtempSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isBundleFresh } from '../../scripts/build/node-bundle.mjs';
 import { eventually } from '../support/eventually.ts';
@@ -35,7 +39,11 @@ export class RunningCommand {
       COMMANDS_THAT_BUILD_SITE.has(args[0] ?? '') ? program : builtProgram,
     ],
   ) {
-    this.child = spawn(file, [...before, ...args], { cwd, env: { ...withoutSettings(), ...env } });
+    // Without --data, a cluster leaves its folder behind if a client has written.
+    const mayKeepFolder = args[0] === 'cluster' && !args.some((arg) => arg.startsWith('--data'));
+    const temporary = mayKeepFolder ? mkdtempSync(join(tmpdir(), 'whitewater-test-')) : undefined;
+    const folders = temporary === undefined ? {} : pointTemporaryFilesAt(temporary);
+    this.child = spawn(file, [...before, ...args], { cwd, env: { ...withoutSettings(), ...folders, ...env } });
     this.child.stdout?.setEncoding('utf8').on('data', (text: string) => {
       this.out += text;
     });
@@ -45,8 +53,12 @@ export class RunningCommand {
     // Even an empty write fails with EPIPE if a short command has already ended.
     if (input.length > 0) this.child.stdin?.write(input);
     this.child.stdin?.end();
-    this.ended = new Promise((resolve) => {
-      this.child.on('close', (code) => resolve({ code, out: this.out, note: this.note }));
+    this.ended = new Promise<number | null>((resolve) => {
+      this.child.on('close', resolve);
+    }).then(async (code) => {
+      // The nodes of a killed command can still be writing.
+      if (temporary !== undefined) await rm(temporary, { recursive: true, force: true, maxRetries: 10 });
+      return { code, out: this.out, note: this.note };
     });
   }
 
@@ -62,6 +74,11 @@ export class RunningCommand {
     this.child.kill(signal);
     return this.ended;
   }
+}
+
+/** The variables that make a command create its temporary files in that folder. */
+export function pointTemporaryFilesAt(path: string): NodeJS.ProcessEnv {
+  return { TMPDIR: path, TEMP: path, TMP: path };
 }
 
 /** Runs a command in its own process until it exits. */

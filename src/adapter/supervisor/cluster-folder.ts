@@ -20,6 +20,8 @@ import { DEFAULT_PORT, MAX_LOCAL_NODES } from './local-defaults.ts';
 const CONFIG_HEADER = '# Written by whitewater cluster, each time that it starts.\n';
 const CONFIG_FILE = 'cluster.yml';
 const PROCESSES_FILE = 'processes.json';
+/** The files beside the folders of the nodes. */
+export const CLUSTER_FILES: readonly string[] = [CONFIG_FILE, PROCESSES_FILE];
 
 /** The name of all clusters that `whitewater cluster` runs. */
 export const LOCAL_CLUSTER = 'local';
@@ -107,7 +109,7 @@ export class ClusterFolder {
       }
       const folder = new ClusterFolder(path, settings, saved);
       await folder.#write();
-      await restrictDataFolder(path, [CONFIG_FILE, PROCESSES_FILE]);
+      await restrictDataFolder(path, CLUSTER_FILES);
       return { folder };
     } catch (error) {
       return { error: describeFolderError(path, error) };

@@ -16,8 +16,10 @@ playground you can kill and revive the nodes, and with --faults also cut links.
 The cluster has a random token. Open one of the printed addresses, which contain the token behind #token=. Other commands of the
 same user find it automatically. Scripts can read it from cluster.yml in the data folder, or set it with WHITEWATER_TOKEN.
 
-With --data, the next start continues with the same data and members. Without it, the data is deleted at the end. To add a
-node, run whitewater member add; its process starts here. The nodes ignore WHITEWATER_DATA, WHITEWATER_CLUSTER and WHITEWATER_TLS_*.
+With --data, the next start continues with the same data and members. Without it, the cluster starts empty in a temporary folder.
+If a client has written, the command keeps that folder, and prints how to continue or delete it. Otherwise it deletes the folder at the end.
+
+To add a node, run whitewater member add; its process starts here. The nodes ignore WHITEWATER_DATA, WHITEWATER_CLUSTER and WHITEWATER_TLS_*.
 
 With --engine etcd, the nodes are real etcd processes on the same page. Links can always be cut and slowed down, because the members
 reach each other through proxies. So they use no TLS.

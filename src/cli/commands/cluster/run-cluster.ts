@@ -1,5 +1,4 @@
 import { existsSync } from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -13,25 +12,34 @@ import { HttpClient } from '../../../adapter/server/net/http-client.ts';
 import { builtPageFolder } from '../../../adapter/server/system/installation.ts';
 import { containerWarning } from '../../../adapter/server/system/memory-limits.ts';
 import { describeFolderError } from '../../../adapter/server/system/system-errors.ts';
-import { ClusterFolder, heartbeatMsFor } from '../../../adapter/supervisor/cluster-folder.ts';
+import { CLUSTER_FILES, ClusterFolder, heartbeatMsFor } from '../../../adapter/supervisor/cluster-folder.ts';
 import { NODE_RUNTIME_OPTIONS, Supervisor } from '../../../adapter/supervisor/supervisor.ts';
 import { pluralize } from '../../../core/base/text.ts';
+import { type EngineFiles, TEMPORARY_REMARK, TemporaryFolder } from './temporary-folder.ts';
+
+const ENGINE_FILES: EngineFiles = {
+  prefix: 'whitewater-',
+  options: [],
+  ownFiles: CLUSTER_FILES,
+  // The cluster starts faster without the code of the disk.
+  isUnused: async (folder) => (await import('./unused-node.ts')).isUnusedNode(folder),
+};
 
 export async function runCluster(flags: ClusterFlags, terminal: Terminal): Promise<number> {
   const { stopped, signal } = onStopSignal();
-  const isTemporary = flags.data === undefined;
   const { port, faults = false, electionTimeout, leases, lease: leaseMs } = flags;
   const heartbeatMs = heartbeatMsFor(electionTimeout);
   if (leaseMs !== undefined && leaseMs <= heartbeatMs) {
     const message = `--lease must be longer than the ${heartbeatMs} ms between heartbeats, or no leader could renew it.`;
     return reportError(terminal, flags, message, EXIT.invalid);
   }
-  let path: string;
+  let temporary: TemporaryFolder | undefined;
   try {
-    path = isTemporary ? await mkdtemp(join(tmpdir(), 'whitewater-')) : resolve(flags.data);
+    if (flags.data === undefined) temporary = await TemporaryFolder.create(ENGINE_FILES, terminal);
   } catch (error) {
     return reportError(terminal, flags, describeFolderError(tmpdir(), error), EXIT.invalid);
   }
+  const path = temporary?.path ?? resolve(flags.data ?? '');
   try {
     const opened = await ClusterFolder.open(path, flags.nodes, { port, faults, electionTimeout, leases, leaseMs });
     if ('error' in opened) return reportError(terminal, flags, opened.error, EXIT.invalid);
@@ -39,7 +47,7 @@ export async function runCluster(flags: ClusterFlags, terminal: Terminal): Promi
     try {
       await Promise.race([stopped, cluster.start()]);
       if (!signal.aborted) {
-        cluster.printAddresses(isTemporary);
+        cluster.printAddresses(temporary !== undefined);
         await Promise.race([stopped, cluster.reportLeader(signal)]);
         await stopped;
       }
@@ -51,7 +59,7 @@ export async function runCluster(flags: ClusterFlags, terminal: Terminal): Promi
       await cluster.stop();
     }
   } finally {
-    if (isTemporary) await rm(path, { recursive: true, force: true });
+    await temporary?.close();
   }
 }
 
@@ -125,7 +133,7 @@ class LocalCluster {
       hasPage
         ? 'Open any address for the playground. It contains the token of the cluster, so do not share it.'
         : 'To get the playground at these addresses, run npm run build.',
-      `Data: ${path}${isTemporary ? ' (deleted at the end)' : ''}. Press Ctrl-C to stop the cluster.`,
+      `Data: ${path}${isTemporary ? TEMPORARY_REMARK : ''}. Press Ctrl-C to stop the cluster.`,
     ].join('\n');
     this.#print({ type: 'data', folder: path, config: configPath }, message);
   }

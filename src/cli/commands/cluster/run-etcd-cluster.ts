@@ -1,6 +1,4 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorMessage } from '../../../core/base/errors.ts';
 import type { ClusterFlags } from './cluster-flags.ts';
@@ -11,6 +9,8 @@ import { EXIT, printResult, reportError, type Terminal } from '../../terminal/te
 import { LocalEtcdCluster } from '../../../inspect/etcd/local-cluster.ts';
 import { Supervisor } from '../../../adapter/supervisor/supervisor.ts';
 import { DEFAULT_PORT } from '../../../adapter/supervisor/local-defaults.ts';
+import { type EngineFiles, TEMPORARY_REMARK, TemporaryFolder } from './temporary-folder.ts';
+import { isUnusedEtcdMember } from './unused-etcd-member.ts';
 
 const DEFAULT_NODES = 3;
 /** The defaults of etcd. */
@@ -34,8 +34,14 @@ export async function runEtcdCluster(flags: ClusterFlags, terminal: Terminal): P
   const { stopped, signal } = onStopSignal();
   const print = (event: Readonly<Record<string, unknown>>, text: string): void =>
     printResult(terminal, flags, event, `${text}\n`);
-  const isTemporary = flags.data === undefined;
-  const folder = isTemporary ? await mkdtemp(join(tmpdir(), 'whitewater-etcd-')) : resolve(flags.data);
+  const files: EngineFiles = {
+    prefix: 'whitewater-etcd-',
+    options: ['--engine', 'etcd', ...(flags.etcd === undefined ? [] : ['--etcd', etcd])],
+    ownFiles: ['etcd.json'],
+    isUnused: isUnusedEtcdMember,
+  };
+  const temporary = flags.data === undefined ? await TemporaryFolder.create(files, terminal) : undefined;
+  const folder = temporary?.path ?? resolve(flags.data ?? '');
   const tokens = new LocalTokens();
   let cluster: LocalEtcdCluster | undefined;
   try {
@@ -65,7 +71,7 @@ export async function runEtcdCluster(flags: ClusterFlags, terminal: Terminal): P
     const texts = [
       'Open any address for the playground. It contains a token, so do not share it.',
       `For etcdctl: --endpoints=${endpoints}`,
-      `Data: ${folder}${isTemporary ? ' (deleted at the end)' : ''}. Press Ctrl-C to stop the cluster.`,
+      `Data: ${folder}${temporary === undefined ? '' : TEMPORARY_REMARK}. Press Ctrl-C to stop the cluster.`,
     ];
     print({ type: 'data', folder, endpoints }, texts.join('\n'));
     const leader = await waitForLeader(cluster, signal);
@@ -79,7 +85,7 @@ export async function runEtcdCluster(flags: ClusterFlags, terminal: Terminal): P
   } finally {
     await cluster?.stop();
     await tokens.clear();
-    if (isTemporary) await rm(folder, { recursive: true, force: true });
+    await temporary?.close();
   }
 }
 
