@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { advise } from '../../src/inspect/advice/advise.ts';
 import { rankTroubles } from '../../src/inspect/diagnosis/logs/rank-troubles.ts';
+import { networkReasonIn } from '../../src/inspect/facts/fields.ts';
 import { memoryFile, type StoredMember } from '../../src/inspect/model/evidence.ts';
 import { answerOf } from '../../src/inspect/report/describe-diagnosis.ts';
 import { readEvidence } from '../../src/inspect/report/report.ts';
@@ -52,9 +53,62 @@ describe('The error of a link', () => {
   it.each([
     ['unreachable-refused', [noSocket, refused]],
     ['unreachable-unknown', [`open /data/raft/snapshots: ${EMFILE}`]],
-    ['unreachable-unknown', [`${noSocket} in system`]],
+    ['unreachable-unknown', ['mmap: cannot allocate memory']],
+    ['unreachable-unknown', ['rpc error making call: dial tcp 192.0.2.9:4647: socket: cannot allocate memory']],
+    ['unreachable-refused', ['dial tcp 192.0.2.2:4647: socket: cannot allocate memory', refused]],
   ])('is %s after %j', (id, errors) => {
     expect(answer(...campaign(...errors)).cause?.id).toBe(id);
+  });
+
+  /** A leader of Nomad whose heartbeats to one peer end with an error. */
+  const lead = (error: string): readonly string[] => [
+    '2024-03-01T06:50:00.000Z [INFO]  nomad.raft: entering leader state: leader="Node at 192.0.2.1:4647 [Leader]"',
+    ...[1, 2, 3].map(
+      (second) =>
+        `2024-03-01T06:50:0${second}.000Z [ERROR] nomad.raft: failed to heartbeat to: peer=192.0.2.2:4647 backoff time=10ms error="${error}"`,
+    ),
+  ];
+  const answersTo = (error: string) => [answer(...campaign(error, error, error)), answer(...lead(error))];
+
+  it.each([
+    ['system-files', `socket: ${EMFILE} in system`],
+    ['system-files', `lookup s2.test on 192.0.2.53:53: dial udp 192.0.2.53:53: socket: ${EMFILE} in system`],
+    ['local-address', 'connect: cannot assign requested address'],
+    ['local-address', "connect: can't assign requested address"],
+    ['buffer-space', 'socket: no buffer space available'],
+    ['buffer-space', 'write: no buffer space available'],
+    ['memory', 'socket: cannot allocate memory'],
+  ])('is blamed on the server’s own machine as %s, and its steps only look: %s', (reason, error) => {
+    for (const { cause, steps, missing } of answersTo(`dial tcp 192.0.2.2:4647: ${error}`)) {
+      expect(cause?.id).toBe(`unreachable-${reason}`);
+      expect(cause?.text).toContain('its own machine');
+      expect(steps).toMatchObject([{ risk: 'looks' }]);
+      expect(steps[0]?.text).toContain('On the machine of 192.0.2.1');
+      expect(missing).toBeUndefined();
+    }
+  });
+
+  it.each([
+    'connection attempt failed (Cannot assign requested address)',
+    'java.net.BindException: Cannot assign requested address',
+    'failed to connect to peer 2, s2.test:9234, error 99, Cannot assign requested address',
+  ])('is known in the words of C and Java: %s', (text) => {
+    expect(networkReasonIn(text)).toBe('local-address');
+  });
+
+  it.each([
+    ['unknown', 'connect: operation not permitted', false],
+    ['refused', 'connect: connection refused', true],
+    ['timeout', 'i/o timeout', true],
+    ['no-route', 'connect: no route to host', true],
+    ['dns', 'no such host', true],
+    ['closed', 'EOF', true],
+  ])('with the reason %s (%s) gets a destructive step: %s', (reason, error, isDestructive) => {
+    for (const { cause, steps } of answersTo(`dial tcp 192.0.2.2:4647: ${error}`)) {
+      expect(cause?.id).toBe(`unreachable-${reason}`);
+      expect(steps.length).toBeGreaterThan(1);
+      expect(steps.some(({ risk }) => risk === 'destroys')).toBe(isDestructive);
+    }
   });
 
   it('comes before the failed links of other servers', () => {
@@ -67,6 +121,7 @@ describe('The error of a link', () => {
 
   it.each([
     ['open-files', false],
+    ['memory', false],
     ['timeout', true],
   ] as const)('%s beside an unfit disk gets a destructive step: %s', (reason, isDestructive) => {
     const servers = serversOf({ a: [{ type: 'unreachable', peer: 'b', reason }] });

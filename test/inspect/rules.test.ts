@@ -135,6 +135,12 @@ const ruleCases: Readonly<Record<string, readonly [Case, ...Case[]]>> = {
       [{ type: 'unreachable', peer: 'b', reason: 'open-files' }],
     ],
   ],
+  machineErrors: [
+    unreachable('system-files', 'limit of open files'),
+    unreachable('local-address', 'no local address or port'),
+    unreachable('buffer-space', 'no buffer space'),
+    unreachable('memory', 'could not allocate memory'),
+  ],
   failedLinks: [
     unreachable('dns', 'look-up of the name failed'),
     unreachable('refused', 'connection was refused'),

@@ -1,6 +1,7 @@
 import { countOf } from '../../core/base/text.ts';
 import { hasUnreadLog, mostUpToDate } from '../diagnosis/disks/compare-disks.ts';
 import type { GroupAnswer } from '../model/answer.ts';
+import { isMachineReason } from '../model/fact.ts';
 import { type Member, nameOf, namesOf } from '../facts/members.ts';
 import { outOfFiles } from '../facts/open-files.ts';
 import { all, type Phrase, say } from '../model/phrase.ts';
@@ -98,7 +99,13 @@ function chooseSteps({ guide, setting, disks }: Situation, diagnosed: Diagnosed)
   const resolve = (...advice: readonly (Advice | undefined)[]): readonly Step<Phrase>[] =>
     asPhrases(advice.flatMap((one) => stepsOf(one, setting)));
   const own = [...(trouble?.steps ?? []), ...resolve(trouble?.advice)];
-  const waysOut = resolve(...waysOutOf(guide, diagnosed)).map((step) =>
+  const offered = resolve(...waysOutOf(guide, diagnosed));
+  // An unknown error can be the server's own, so it does not show that a peer is lost.
+  const justified =
+    trouble?.linkReason === 'unknown'
+      ? [...resolve(guide.askMembers ?? ASK_MEMBERS), ...offered.filter(({ risk }) => risk !== 'destroys')]
+      : offered;
+  const waysOut = justified.map((step) =>
     step.risk === 'destroys' && trouble?.target !== undefined
       ? { ...step, text: say`This step is only for ${trouble.target}. ${step.text}` }
       : step,
@@ -111,12 +118,12 @@ function chooseSteps({ guide, setting, disks }: Situation, diagnosed: Diagnosed)
   // The logs alone would advise to start these peers.
   const isOutdated =
     trouble?.wayOut === 'lostPeer' && trouble.witnesses?.every((peer) => isAmong(peer, unfit)) === true;
-  // The repair of a disk would remove a peer, which frees no file descriptor. `addDisks` tells of the damage instead.
-  const isOutOfFiles = trouble?.id === outOfFiles.id;
+  // The repair of a disk would remove a peer, which frees no resource of this server. `addDisks` tells of the damage instead.
+  const isOwnError = trouble?.id === outOfFiles.id || isMachineReason(trouble?.linkReason ?? 'unknown');
   return [
     look(say`Do not start ${labelsOf(unfit)} with the current data files. The comparison of the disks says why.`),
     ...(isOutdated ? [] : own),
-    ...(guide.damagedData === undefined || isOutOfFiles || own.some(({ risk }) => risk === 'destroys')
+    ...(guide.damagedData === undefined || isOwnError || own.some(({ risk }) => risk === 'destroys')
       ? waysOut
       : resolve(guide.damagedData)),
   ];

@@ -1,4 +1,5 @@
 import type { NetworkReason } from '../model/fact.ts';
+import { machineReasonIn } from './machine-errors.ts';
 import { lacksSocket } from './open-files.ts';
 
 const fieldPatterns = new Map<string, RegExp>();
@@ -58,5 +59,5 @@ const networkErrors: readonly (readonly [NetworkReason, RegExp])[] = [
 export function networkReasonIn(text: string): NetworkReason {
   // A look-up needs a socket too.
   if (lacksSocket(text)) return 'open-files';
-  return networkErrors.find(([, pattern]) => pattern.test(text))?.[0] ?? 'unknown';
+  return machineReasonIn(text) ?? networkErrors.find(([, pattern]) => pattern.test(text))?.[0] ?? 'unknown';
 }

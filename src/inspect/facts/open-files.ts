@@ -8,7 +8,7 @@ import { fatalKindOf, isEchoOf } from '../read/logs/alarms.ts';
 const OTHER_LIMIT = /too many open files in system|inotify|fsnotify|watcher: too many open files/i;
 const OF_SOCKET = /\b(?:socket|accept4?(?: tcp[46]? \S+)?): too many open files/i;
 /** Consul quotes the error of the server that it has called after these words. */
-const OF_CALLED_SERVER = 'rpc error making call';
+export const OF_CALLED_SERVER = 'rpc error making call';
 const WORDS = 'oo many open files';
 
 export function mentionsLimit(text: string): boolean {

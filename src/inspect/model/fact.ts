@@ -1,6 +1,24 @@
+/** The errors of the caller's own machine. They tell nothing about the peer. */
+export const machineReasons = ['system-files', 'local-address', 'buffer-space', 'memory'] as const;
+export type MachineReason = (typeof machineReasons)[number];
+
+export function isMachineReason(reason: NetworkReason): reason is MachineReason {
+  return machineReasons.some((one) => one === reason);
+}
+
 /** Why a peer cannot be reached. `silent`: it has not answered for a while, and the line has no error. `open-files`: the caller has no file descriptor left. */
 export type NetworkReason =
-  'refused' | 'timeout' | 'dns' | 'tls' | 'no-route' | 'closed' | 'silent' | 'other-cluster' | 'open-files' | 'unknown';
+  | 'refused'
+  | 'timeout'
+  | 'dns'
+  | 'tls'
+  | 'no-route'
+  | 'closed'
+  | 'silent'
+  | 'other-cluster'
+  | 'open-files'
+  | MachineReason
+  | 'unknown';
 
 /** The state of the seal of Vault in a line. `logged`: the level of the log would show an unsealing. */
 export type SealState =

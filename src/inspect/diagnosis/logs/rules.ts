@@ -1,5 +1,5 @@
 import { change, look } from '../../model/step.ts';
-import type { NetworkReason } from '../../model/fact.ts';
+import { isMachineReason, machineReasons, type NetworkReason } from '../../model/fact.ts';
 import type { KnownMessage } from '../../model/known-message.ts';
 import { addressOf, type Member, nameOf, namesOf } from '../../facts/members.ts';
 import { outOfFiles } from '../../facts/open-files.ts';
@@ -42,6 +42,7 @@ export const rules: Readonly<Record<string, Rule>> = {
   refusedVotes,
   restartLoop,
   noSockets,
+  machineErrors: brokenLinks(...machineReasons),
   failedLinks: brokenLinks('dns', 'refused', 'no-route', 'timeout', 'silent', 'closed', 'unknown'),
   unansweredVotes,
   rejectedCandidate,
@@ -242,6 +243,22 @@ const linkTexts: Readonly<Record<NetworkReason, readonly [why: Phrase, nextStep:
   ],
   // `noSockets` has the reason and the step.
   'open-files': [[], []],
+  'system-files': [
+    say`: its own machine has reached the limit of open files for all processes`,
+    say`find the processes that hold the most files. On Linux, /proc/sys/fs/file-nr has the number and the limit.`,
+  ],
+  'local-address': [
+    say`: its own machine had no local address or port for the connection`,
+    say`check that it has the address that the server calls from, and one of the same IP version as the peer. Then count its sockets, because they can use up the local ports.`,
+  ],
+  'buffer-space': [
+    say`: its own machine had no buffer space for the connection`,
+    say`check the memory of its sockets, and look for “neighbor table overflow” in the log of the kernel.`,
+  ],
+  memory: [
+    say`: its own machine could not allocate memory for the connection`,
+    say`check the free memory, and the memory limit of the server’s container or service.`,
+  ],
   closed: [say`: the connection was closed`, CHECK_PEER],
   silent: [[], CHECK_PEER],
   unknown: [[], CHECK_PEER],
@@ -255,6 +272,25 @@ function targetOf({ peer, address }: BrokenLink): Phrase {
     : say`${name} at ${addressOf(address)}`;
 }
 
+function adviseOnLinks(
+  { self }: LoggedServer,
+  reason: NetworkReason,
+  links: readonly BrokenLink[],
+): Pick<Trouble, 'steps' | 'wayOut' | 'witnesses' | 'linkReason'> {
+  const [, nextStep] = linkTexts[reason];
+  if (isMachineReason(reason)) {
+    return { steps: [look(say`On the machine of ${nameOf(self)}, ${nextStep}`)], linkReason: reason };
+  }
+  const peers = links.map(({ peer }) => peer);
+  const names = all(peers.map((peer) => (peer === undefined ? say`that peer` : nameOf(peer))));
+  return {
+    steps: [(reason === 'refused' ? change : look)(say`For ${names}, ${nextStep}`)],
+    wayOut: reason === 'tls' || reason === 'other-cluster' ? undefined : 'lostPeer',
+    witnesses: peers,
+    linkReason: reason,
+  };
+}
+
 function brokenLinks(...reasons: readonly NetworkReason[]): Rule {
   return (server) => {
     const broken = new Set(server.brokenLinks());
@@ -265,7 +301,7 @@ function brokenLinks(...reasons: readonly NetworkReason[]): Rule {
         );
         const latest = [...links].sort((one, other) => other.last.order - one.last.order)[0];
         if (latest === undefined) return [];
-        const [why, nextStep] = linkTexts[reason];
+        const [why] = linkTexts[reason];
         const targets = all(links.map(targetOf));
         const failed =
           reason === 'silent'
@@ -281,13 +317,7 @@ function brokenLinks(...reasons: readonly NetworkReason[]): Rule {
             basis: 'seen',
             text: say`${nameOf(server.self)} ${failed}.${over}`,
             lines: quote(...links.slice(0, 4).map(({ proof }) => proof)),
-            steps: [
-              (reason === 'refused' ? change : look)(
-                say`For ${all(links.map(({ peer }) => (peer === undefined ? say`that peer` : nameOf(peer))))}, ${nextStep}`,
-              ),
-            ],
-            wayOut: reason === 'tls' || reason === 'other-cluster' ? undefined : 'lostPeer',
-            witnesses: links.map(({ peer }) => peer),
+            ...adviseOnLinks(server, reason, links),
             unreachable: links.map(({ peer }) => peer),
             last: latest.last,
             isPast,

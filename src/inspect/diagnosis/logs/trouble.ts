@@ -1,6 +1,7 @@
 import type { Advice } from '../../model/guide.ts';
 import type { Step } from '../../model/step.ts';
 import type { Finding } from '../../model/answer.ts';
+import type { NetworkReason } from '../../model/fact.ts';
 import type { Member } from '../../facts/members.ts';
 import type { Phrase } from '../../model/phrase.ts';
 import type { Spot } from './spots.ts';
@@ -24,6 +25,8 @@ export interface Trouble extends Finding<Phrase> {
   readonly candidate?: Member | undefined;
   /** The peers that the server cannot reach. */
   readonly unreachable?: readonly (Member | undefined)[];
+  /** Why it cannot reach them. */
+  readonly linkReason?: NetworkReason;
   /** A broken link to this server would explain the trouble. */
   readonly mayBeCutOff?: Member | undefined;
   readonly last: Spot;

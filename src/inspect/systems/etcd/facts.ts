@@ -1,4 +1,4 @@
-import type { Fact, FactPattern, NetworkReason } from '../../model/fact.ts';
+import { type Fact, type FactPattern, type NetworkReason, isMachineReason } from '../../model/fact.ts';
 import { durationMs, fieldIn, networkReasonIn } from '../../facts/fields.ts';
 
 export const QUOTA_WORDS: readonly string[] = [
@@ -320,7 +320,8 @@ const OTHER_SCHEME =
 /** A port with TLS can also just close a call without it. Returns undefined if the line does not tell how a new call ends. */
 function fitsScheme(text: string, reason: NetworkReason): boolean | undefined {
   if (OTHER_SCHEME.test(text)) return true;
-  if (reason === 'unknown' || reason === 'open-files' || (reason === 'closed' && LOST_CONNECTION.test(text))) {
+  const isOwnError = reason === 'open-files' || isMachineReason(reason);
+  if (reason === 'unknown' || isOwnError || (reason === 'closed' && LOST_CONNECTION.test(text))) {
     return undefined;
   }
   return reason === 'closed';
