@@ -59,19 +59,19 @@ it('shows the other cells of a row: whole in JSON, and shortened in the table', 
     { title: 'Name (lab partner)', text: 'Ann' },
     { title: 'Comment:', text: comment },
   ];
-  const notes = ['input: The names are from the column “Name (lab partner)”. The links are from the column “Link”.'];
-  expect(await mark(['-'], list)).toMatchObject([0, { rows: [{ name: 'Ann', cells }], notes }]);
+  const notes = ['input: The names are from the column “Email”. The links are from the column “Link”.'];
+  expect(await mark(['-'], list)).toMatchObject([0, { rows: [{ name: 'bob@uni.example', cells }], notes }]);
   const { out } = await runInProcess(['check', task, '-'], list);
-  expect(out).toMatch(/ \[Email\] +\[Comment\]\n/);
-  expect(out).toContain(` [bob@uni.example] [${comment.slice(0, 39)}…]\n`);
+  expect(out).toMatch(/ \[Name \(lab partner\)\] +\[Comment\]\n/);
+  expect(out).toContain(` [${comment.slice(0, 39)}…]\n`);
 });
 
 it('shows the cells of a name that is shortened', async () => {
-  const list = `Email,Who are you?,Link\n${'b'.repeat(60)}@uni.example,Bob Ray,${link}\n`;
+  const list = `Address,Who are you?,Link\n${'b'.repeat(60)}@uni.example,Bob Ray,${link}\n`;
   expect((await runInProcess(['check', task, '-'], list)).out).toMatch(/\[Who are you\?\]\n.*\[Bob Ray\]\n/);
 });
 
-it('shows the title of a column that stands in for an empty name, and each of many cells', async () => {
+it('shows each of many cells of a row without a name', async () => {
   const questions = Array.from({ length: 14 }, (_, at) => `Q${at + 1}`).join();
   const list = `Your name,${questions},Partner name,Link\n,${'yes,'.repeat(14)}Bob Ray,${link}\n`;
   expect((await runInProcess(['check', task, '-'], list)).out).toMatch(

@@ -273,12 +273,25 @@ describe('The link of the task', () => {
     `Solve this: ${task},,`,
     `Homework 3, due on Friday,${task}`,
     `Raft\n${task}\n`,
+    `Week 3,${task}`,
+    `Week 3;Task;${task}`,
+    `Link,${task}`,
+    'Links',
+    'Email,teacher@uni.example',
+    'Name,Raft in week 3',
   ])('can be in a title line, which changes no name (%#)', async (title) => {
     const table = `Name,Partner,Link\nCem ${task}\nAnn,Bob,${A}\nBob,Ann,${task}`;
     expect(await readNames(`${title}\n${table}`)).toEqual(await readNames(table));
     const { skipped } = await readLinkList(`${title}\n${table}`);
     expect(skipped.map(({ line }) => line)).toEqual(title.startsWith('Raft') ? [1, 2, 4] : [1, 2]);
   });
+
+  it.each(['Partner,Name,Work', 'Partner,Email,Link', `Partner,Name,Solve ${task} and paste your link`])(
+    'hides no heading from a title of two cells: %s',
+    async (heading) => {
+      expect(await read(`Week 3,${task}\n${heading}\nBob,Ann,${A}`)).toEqual(['3|Ann|A']);
+    },
+  );
 
   it('is left out of the titles in notes, unless it is the whole title', async () => {
     const [own, other] = [`Open ${task} and paste your link`, `Partner: ${task}`];
@@ -305,7 +318,7 @@ describe('The link of the task', () => {
     `Bob ${task}\nAnn ${A}`,
     `Homework of Bob: ${task}\nHomework of Ann: ${A}`,
     `Bob ${task}\nName\nAnn ${A}`,
-    `Bob,${task}\nName,Link\nAnn,${A}`,
+    `Bob,${task}\nCem,Link\nAnn,${A}`,
     `Bob,${task}\nAnn,${A}`,
     `Bob,${task},name\nAnn,${A},ok`,
     `Bob,Student,${task}\nCem,Student,Here: ${task},email\nAnn,Auditor,${A}`,
@@ -435,9 +448,8 @@ describe('A table that does not fit its heading', () => {
     `Name,Link,Student,Link\nAnn,,Bob,${B}\nCem,${A},Dan,`,
     `Name,Link,Partner,Link\nAnn,,Bob,${B}`,
     `Name,Link,,,\nAnn,,,Bob,${B}`,
-    `Ann,,Bob,${B}`,
   ])('gives no result to the neighbour in the row, and has a note (%#)', async (text) => {
-    expect((await readNames(text))[0]).toBe('Ann, Bob|B');
+    expect((await readNames(text))[0]).toBe('|B');
     expect(JSON.stringify(await readLinkList(text))).toContain('can have several students');
   });
 
@@ -447,37 +459,62 @@ describe('A table that does not fit its heading', () => {
     [`First name,Last names,Link\nAnn,Lee,${A}`, 'Ann, Lee'],
     [`Student,Name,Link\nAnn,Split vote,${A}`, 'Ann, Split vote'],
     [`Timestamp,Email,Name,Link,Email\n1,a@b.example,Ann,${A},a@b.example`, 'Ann'],
-    [`Name,Link,Name (partner)\nAnn,${A},Bob`, 'Ann, Bob'],
+    [`Name,Link,Name (partner)\nAnn,${A},Bob`, 'Ann'],
     [`Who are you?,Link,Comment,Link 2,Comment 2\nAnn,${A},,,`, 'Ann'],
   ])('keeps the name (%#)', async (text, name) => {
     expect(await readNames(text)).toEqual([`${name}|A`]);
   });
 });
 
-describe('Another column with “name” in its title', () => {
+describe('A column that can name another person', () => {
   it.each([
-    [
-      'the name is missing',
-      `ID,Name,Your first and last name,Link\n1,,Ann Lee,${A}\n2,Bob,Bob Ray,${B}`,
-      ['1, Ann Lee|A', 'Bob|B'],
-    ],
-    [
-      'the row has two links',
-      `Your name,Partner's name,Your link,Partner's link\nBob,Ann,${B},${A}\nCem,Dan,${B},`,
-      ['Bob, Ann|B?', 'Bob, Ann|A?', 'Cem|B?'],
-    ],
-    [
-      'two students share the name',
-      `Surname,Forename,Link\nLee,Ann,${A}\nLee,Bob,\nKaya,Cem,${B}`,
-      ['Lee, Ann|A', 'Lee, Bob|-', 'Kaya|B'],
-    ],
-  ])('joins the name if %s, and in no other row', async (_, text, rows) => {
+    [`Email,Name (lab partner),Link\nann@uni.example,Bob,${A}`, ['ann@uni.example|A']],
+    [`Email,Name [lab partner],Link\nann@uni.example,Bob,${A}`, ['ann@uni.example|A']],
+    [`Email,Who helped you?,Link\nann@uni.example,Bob,${A}`, ['ann@uni.example|A']],
+    [`Student,Student (reviewer),Link\nAnn,Bob,${A}`, ['Ann|A']],
+    [`Name,Name (lab partner),Link\nAnn,Bob,${A}\nAnn,Cem,${B}\n,Dan,${B}`, ['Ann|A', 'Ann|B', '|B']],
+    [`Name,Email (partner),Link\n,bob@uni.example,${A}`, ['|A']],
+    [`ID,Name,Partner name,Link\n1,,Bob,${A}`, ['1|A']],
+    [`Your name,Partner's name,Your link,Partner's link\nBob,Ann,${B},${A}`, ['Bob|B?', 'Bob|A?']],
+  ])('is no part of the name in list %#', async (text, rows) => {
     expect(await readNames(text)).toEqual(rows);
   });
 
-  it('does not join the name for two attempts of one student', async () => {
-    expect(await readNames(`Name,Team name,Score,Link\nAnn,Red,3,${A}\nAnn,Red,5,${B}`)).toEqual(['Ann|A', 'Ann|B']);
-  });
+  it.each(['Name (lab partner)', 'Name (first) of your partner', 'Name (同伴)', 'Student [reviewer]'])(
+    'leaves only line numbers if no other column names the student, and the note quotes %s',
+    async (title) => {
+      const text = `${title},Link\nBob,${A}\nCem,`;
+      expect(await read(text)).toEqual(['2||A', '3||-']);
+      const { note, links } = await readLinkList(text);
+      expect(note).toContain(`“${title}” in line 1 can name another person`);
+      expect(links[0]?.cells).toMatchObject([{ title, text: 'Bob', isInName: false }]);
+    },
+  );
+});
+
+it.each([
+  'Name (first and last)',
+  '**Name** (First & Last):',
+  '"Name (last, first)"',
+  'Full name (required)',
+  'Name [first name]',
+  'Name (Vor- und Nachname)',
+  'Your first and last name',
+  'Name of student',
+  'Student’s name',
+  'Forename',
+])('The column %s gives the name', async (title) => {
+  const text = `Email,${title},Partner,Link (paste it here)\na@uni.example,Ann,Bob,${A}`;
+  expect(await read(text)).toEqual(['2|Ann|A']);
+  expect((await readLinkList(text)).note).toBeUndefined();
+});
+
+it('A link of a run above the heading keeps its row, and does not hide the heading', async () => {
+  expect(await read(`Example,${B}\nPartner,Name,Link\nBob,Ann,${A}`)).toEqual(['1|Example|B', '3|Ann|A?']);
+});
+
+it('A student whose link was exported as the word “Link” is no heading', async () => {
+  expect(await readNames(`Ann,${A}\nBob,Link\nCem,${B}`)).toEqual(['Ann|A', 'Bob, Link|-', 'Cem|B']);
 });
 
 it('A link in another column than the others names that column, and its row keeps its titles', async () => {

@@ -1,3 +1,4 @@
+import { quoteTitle } from './list-origins.ts';
 import { nameRows, type TableRow } from './list-names.ts';
 import { hasLink, type ListRow, looksLikeLink, readName, splitCells } from './list-cells.ts';
 
@@ -8,13 +9,30 @@ export interface NamedRows {
 }
 
 const NAME =
-  /^(?:(?:what is )?(?:your )?(?:full|first|given|middle|last|family|student|user|vor|nach|familien|sur)?[ _-]?names?|(?:pré)?nom|nom de famille|nombre|apellidos?|(?:cog|sobre)?nome|(?:voor|achter)?naam)$/i;
+  /^(?:(?:what is )?(?:your )?(?:full|first|given|middle|last|first (?:and|&) last|family|student(?:['’]s)?|user|vor|nach|familien|sur|fore)?[ _-]?names?|name of (?:the )?student|(?:pré)?nom|nom de famille|nombre|apellidos?|(?:cog|sobre)?nome|(?:voor|achter)?naam)$/i;
 const NAME_OR_STUDENT = new RegExp(`${NAME.source}|^student$`, 'i');
 const TIME = /^(?:timestamp|zeitstempel|horodateur|marca temporal)$/i;
 /** These identify a student who left the name empty. */
 const IDENTITY = /^(?:student|(?:student|user)?[ _-]?id|student number|e-?mail(?:[ -]ad+resse?)?)$/i;
 const LINK = /^(?:your )?(?:links?|url)$/i;
 const COMMENT = /^(?:comments?|notes?|remarks?)$/i;
+/** The remark of a title starts at its first bracket. */
+const REMARK = /[([（].*/s;
+/** The words of a remark that only says how to write one's own name, as in `Name (first and last)`. */
+const HARMLESS_WORD =
+  /^(?:(?:first|given|middle|last|family|full|sur|fore|vor|nach)?(?:names?)?|and|und|then|your|own|please|required|optional)$/i;
+
+/** Counts the known titles in a row of several cells. Returns 0 unless one of them is that of names or of links. */
+export function countKnownTitles({ cells }: ListRow): number {
+  const titles = cells.map(readTitle);
+  if (cells.length < 2 || !titles.some((title) => NAME.test(title) || LINK.test(title))) return 0;
+  return titles.filter((title) => [NAME, LINK, IDENTITY, TIME].some((known) => known.test(title))).length;
+}
+
+/** Returns true if a row has the title of a column of names. */
+export function hasNameTitle({ cells }: ListRow): boolean {
+  return cells.some((cell) => NAME.test(readTitle(cell)));
+}
 
 /** Returns true if a row names the columns of the table in which `first` is the first row with a link. */
 export function isColumnHeading({ cells }: ListRow, first: ListRow | undefined): boolean {
@@ -49,12 +67,13 @@ export function readColumns(heading: ListRow, rows: readonly ListRow[]): NamedRo
       .toLowerCase(),
   );
   const linkTitles = new Set(titles.filter((title) => LINK.test(title)));
-  const hasNames = titles.some((title) => NAME.test(title));
   const hasLinkTitle = linkTitles.size > 0;
   const linkColumns = new Set(titles.flatMap((title, at) => (LINK.test(title) ? at : [])));
   const findColumns = (pattern: RegExp): readonly number[] =>
-    titles.flatMap((title, at) => (pattern.test(title) ? at : []));
+    titles.flatMap((title, at) => (pattern.test(title) && !hasUnknownRemark(written[at] ?? '') ? at : []));
   const [nameColumns, identityColumns] = [findColumns(NAME_OR_STUDENT), findColumns(IDENTITY)];
+  const hasStudents = nameColumns.length + identityColumns.length > 0;
+  const unclearTitle = hasStudents ? undefined : written.find((_, at) => NAME_OR_STUDENT.test(titles[at] ?? ''));
   const table = rows.map((row): TableRow => {
     const cells = split(row);
     const places = cells.flatMap((cell, at) => (looksLikeLink(cell) ? at : []));
@@ -63,7 +82,8 @@ export function readColumns(heading: ListRow, rows: readonly ListRow[]): NamedRo
     for (const at of places) if (at < titles.length && (!isShifted || titles[at] === '')) linkColumns.add(at);
     const fits = !isShifted && !cells.slice(titles.length).some(Boolean);
     const hasTitles = fits || cells.length === titles.length;
-    if (!hasNames || !fits) return { row, cells, hasTitles, source: 'all' };
+    if (unclearTitle !== undefined) return { row, cells, hasTitles, source: [] };
+    if (!hasStudents || !fits) return { row, cells, hasTitles, source: 'all' };
     const hasText = (columns: readonly number[]): boolean => readName(columns.map((at) => cells[at] ?? '')) !== '';
     if (hasText(nameColumns)) return { row, cells, hasTitles, source: nameColumns };
     const isNameless = hasLink(row) && cells.length >= titles.length;
@@ -72,25 +92,26 @@ export function readColumns(heading: ListRow, rows: readonly ListRow[]): NamedRo
       cells,
       hasTitles,
       source: hasText(identityColumns) || isNameless ? identityColumns : 'all',
-      lacksName: true,
+      lacksName: nameColumns.length > 0,
     };
   });
-  if (hasGroups(titles, linkTitles)) {
+  const groups = hasGroups(titles, linkTitles)
+    ? 'repeats its columns'
+    : mayHaveGroups(titles, [...linkColumns]) && 'has another column between two columns of links';
+  if (groups !== false) {
     return {
       rows: nameRows(
-        table.map((one) => ({ ...one, source: hasLink(one.row) ? 'none' : 'all' })),
+        table.map((one) => ({ ...one, source: hasLink(one.row) ? [] : 'all' })),
         written,
       ),
-      doubt: `Line ${heading.line} repeats its columns, so a row can have several students. Each link is marked by its line number, and a student without a link can lack a row.`,
+      doubt: `Line ${heading.line} ${groups}, so a row can have several students. Each link is marked by its line number, and a student without a link can lack a row.`,
     };
   }
-  if (!mayHaveGroups(titles, [...linkColumns])) return { rows: nameRows(table, written) };
   return {
-    rows: nameRows(
-      table.map((one) => ({ ...one, source: 'all' })),
-      written,
-    ),
-    doubt: `Line ${heading.line} has another column between two columns of links, so a row can have several students. Each link has all the text of its row as its name.`,
+    rows: nameRows(table, written),
+    doubt:
+      unclearTitle &&
+      `The column ${quoteTitle(unclearTitle)} in line ${heading.line} can name another person, so each row is marked by its line number. If it names the student, delete the remark in brackets.`,
   };
 }
 
@@ -138,5 +159,11 @@ export function findSeparator({ written }: ListRow): string {
 
 /** Removes what forms and Markdown add to the title of a column, as in `**Name** (first and last):`. */
 function readTitle(cell: string): string {
-  return cell.replace(/\(.*/s, '').replaceAll(/[*:?]/g, '').trim();
+  return cell.replace(REMARK, '').replaceAll(/[*:?]/g, '').trim();
+}
+
+/** A remark can make a column that of another person, as in `Name (lab partner)`. */
+function hasUnknownRemark(title: string): boolean {
+  const words = REMARK.exec(title)?.[0].match(/[\p{L}\p{N}]+/gu) ?? [];
+  return !words.every((word) => HARMLESS_WORD.test(word));
 }

@@ -1,5 +1,5 @@
 import { hasLink, hasOnlyTasks, type ListRow, onlyCitesTask } from './list-cells.ts';
-import { describeGroups, isColumnHeading, readColumns } from './list-columns.ts';
+import { countKnownTitles, describeGroups, hasNameTitle, isColumnHeading, readColumns } from './list-columns.ts';
 import { moveNames } from './list-pairs.ts';
 
 export interface Layout {
@@ -17,20 +17,60 @@ const ADVICE = 'Save the list with one student in each line, as in “Ann Lee,LI
 
 /** Finds the headings, and the name of each link. No name moves to another row in a table. */
 export function readLayout(all: readonly ListRow[]): Layout {
-  const plainAt = findColumnHeading(all);
-  const headingAt = plainAt >= 0 ? plainAt : findHeadingBelowTask(all);
+  const clearAt = findClearHeading(all);
+  const above = all.slice(0, Math.max(0, clearAt));
+  // A link of a run can be a student's work. So lines above the heading that have one are a list of their own.
+  const parts = above.some(hasRun)
+    ? [readPart(above, findLikelyHeading(above)), readPart(all.slice(clearAt), 0)]
+    : [readPart(all, clearAt >= 0 ? clearAt : findLikelyHeading(all))];
+  const doubts = parts.flatMap((part) => part.doubts).filter(Boolean);
+  return {
+    headings: parts.flatMap(({ headings }) => headings),
+    rows: parts.flatMap(({ rows }) => rows),
+    note: doubts.length > 0 ? [...doubts, ADVICE].join(' ') : undefined,
+  };
+}
+
+interface Part extends Omit<Layout, 'note'> {
+  readonly doubts: readonly (string | undefined)[];
+}
+
+const hasRun = (row: ListRow): boolean => hasLink(row) && !hasOnlyTasks(row);
+
+/** `headingAt` is -1 if no row names the columns. */
+function readPart(all: readonly ListRow[], headingAt: number): Part {
   const heading = all[headingAt];
   const headings = all.slice(0, headingAt + 1 || countTitles(all));
   const body = all.slice(headings.length);
   const isTable = heading !== undefined && heading.cells.length > 1;
   const { rows, doubt } = isTable ? readColumns(heading, body) : moveNames(body);
   const nameless = isTable && doubt !== undefined ? undefined : describeNameless(rows);
-  const doubts = [doubt, nameless, ...(isTable ? [] : [describeOwnText(body), describeGroups(rows)])].filter(Boolean);
+  const doubts = [doubt, nameless, ...(isTable ? [] : [describeOwnText(body), describeGroups(rows)])];
   return {
     headings,
     rows: headings.length > 0 || nameless !== undefined ? rows : noteUnknownHeading(rows),
-    note: doubts.length > 0 ? [...doubts, ADVICE].join(' ') : undefined,
+    doubts,
   };
+}
+
+/**
+ * Returns the index of a row that names the columns whatever is above it, or -1. It has two known titles. One title of names is enough
+ * above the first link of a run.
+ */
+function findClearHeading(rows: readonly ListRow[]): number {
+  const canBeHeading = (row: ListRow): boolean => row.cells.length > 1 && (!hasLink(row) || onlyCitesTask(row));
+  const firstRun = rows.findIndex(hasRun);
+  const heading =
+    rows.find((row) => canBeHeading(row) && countKnownTitles(row) > 1) ??
+    rows.slice(0, firstRun < 0 ? undefined : firstRun).find((row) => canBeHeading(row) && hasNameTitle(row));
+  if (heading === undefined) return -1;
+  const at = rows.indexOf(heading);
+  return isColumnHeading(heading, rows.slice(at + 1).find(hasLink) ?? rows.find(hasRun)) ? at : -1;
+}
+
+function findLikelyHeading(rows: readonly ListRow[]): number {
+  const plainAt = findColumnHeading(rows);
+  return plainAt >= 0 ? plainAt : findHeadingBelowTask(rows);
 }
 
 /** Returns the index of the row that names the columns, or -1. In doubt a line is no heading, so that a student keeps a row. */

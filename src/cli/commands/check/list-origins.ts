@@ -71,6 +71,6 @@ function describeSource(what: string, all: readonly string[]): string {
   return `The ${what} are from the ${titles.length === 1 ? 'column' : 'columns'} ${listed(quoted)}.`;
 }
 
-function quoteTitle(title: string): string {
+export function quoteTitle(title: string): string {
   return `“${oneLine(wordsOfTitle(title), MAX_TITLE_LENGTH)}”`;
 }
