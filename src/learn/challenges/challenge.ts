@@ -162,15 +162,28 @@ function isMove(written: TextLine): boolean {
   return 'type' in line && !['wait', 'advance', 'until', 'show'].includes(line.type);
 }
 
+function readConditionLines(file: YamlFile, field: 'goal' | 'keep'): readonly TextLine[] {
+  return readLines(file, [field], (line) => !('error' in parseGoalPart(line)));
+}
+
+/** Returns the value of `goal` or `keep` without the comments among its lines. Undefined if it has only comments. */
+export function readBareConditions(file: YamlFile, field: 'goal' | 'keep'): unknown {
+  const value = valueAt(file, [field]);
+  if (!v.is(text, value)) return value;
+  return (
+    readConditionLines(file, field)
+      .map((line) => line.text)
+      .join('\n') || undefined
+  );
+}
+
 function readConditions(
   file: YamlFile,
   field: 'goal' | 'keep',
 ): { readonly parts: Challenge['goal']; readonly errors: readonly StoryError[] } {
   const parts: (GoalPart & TextLine)[] = [];
   const errors: StoryError[] = [];
-  const items = Array.isArray(valueAt(file, [field]))
-    ? readItems(file, [field])
-    : readLines(file, [field], (line) => !('error' in parseGoalPart(line)));
+  const items = Array.isArray(valueAt(file, [field])) ? readItems(file, [field]) : readConditionLines(file, field);
   for (const item of items) {
     const part = parseGoalPart(item.text);
     if ('error' in part) errors.push({ line: item.line, message: part.error });

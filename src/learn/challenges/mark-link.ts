@@ -9,6 +9,7 @@ import type { Run } from '../../core/timeline/run/run.ts';
 import { isSameData } from '../../core/timeline/run/world.ts';
 import { readYaml } from '../../core/yaml/yaml-file.ts';
 import { MAX_STORY_BYTES, valueAt } from '../stories/story-file.ts';
+import { readBareConditions } from './challenge.ts';
 import { describeForbidden, Judge, type ChallengeVerdict } from './judge.ts';
 import { nameMove } from './moves.ts';
 import type { Task } from './play-challenge.ts';
@@ -62,7 +63,7 @@ export async function markLink(task: Task, hash: string, maxEvents: number = MAX
   }
 }
 
-/** Compares the rules as they are written. To read the link's file as a challenge could start a long search for its `logs`. */
+/** Compares the rules as they are written, apart from comments. To read the link's file as a challenge could start a long search for its `logs`. */
 function findDifferences(
   { yaml, start }: Task,
   { run, challenge }: LinkedRun,
@@ -80,7 +81,10 @@ function findDifferences(
 
 function readRules(yaml: string): Record<string, unknown> {
   const file = readYaml(yaml.slice(0, MAX_STORY_BYTES), () => true);
-  const read = (field: string): unknown => ('errors' in file ? [] : [valueAt(file, [field])].flat());
+  const read = (field: string): unknown => {
+    if ('errors' in file) return [];
+    return [field === 'goal' || field === 'keep' ? readBareConditions(file, field) : valueAt(file, [field])].flat();
+  };
   return Object.fromEntries(['goal', 'keep', 'allow', 'forbid'].map((field) => [field, read(field)]));
 }
 

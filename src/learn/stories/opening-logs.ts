@@ -6,6 +6,8 @@ import { hasFacts } from '../typed-logs/typed-logs.ts';
 import { readStatement } from '../typed-logs/read-facts.ts';
 import { isPlainName } from '../typed-logs/read-log-line.ts';
 import { readLogs } from '../typed-logs/read-logs.ts';
+import { COMMENT, REMARK } from '../typed-logs/read-rows.ts';
+import { isSameData } from '../../core/timeline/run/world.ts';
 import type { Run } from '../../core/timeline/run/run.ts';
 import type { YamlFile } from '../../core/yaml/yaml-file.ts';
 
@@ -36,6 +38,35 @@ export function openWithLogs(
   return { error: `${headline}. ${possible.sentences.join(' ')}` };
 }
 
+/** Returns valid `logs` without their comments. A remark such as `# term 3` states a fact, so it stays. */
+export function removeLogComments(file: YamlFile, logs: unknown): unknown {
+  if (typeof logs === 'string') {
+    const lines = unfold(file, logs).split('\n');
+    return withoutComments(lines, (some) => withPlainHeadings(some.join('\n'))).join('\n');
+  }
+  if (!isRecord(logs)) return logs;
+  const toMap = (values: readonly unknown[]): unknown =>
+    Object.fromEntries(Object.keys(logs).map((name, at) => [name, values[at]]));
+  return toMap(withoutComments(Object.values(logs), (some) => linesOfMap(toMap(some)) ?? ''));
+}
+
+/** Removes each comment without which the logs are the same. `write` gives the text of the logs from their parts. */
+function withoutComments(parts: readonly unknown[], write: (parts: readonly unknown[]) => string): readonly unknown[] {
+  const read = (some: readonly unknown[]): unknown => {
+    const result = readLogs(withEmptyLogs(write(some)));
+    return 'error' in result ? undefined : result.typedLogs;
+  };
+  const meaning = read(parts);
+  let kept = parts;
+  for (const [at, part] of [...parts.entries()].reverse()) {
+    if (typeof part !== 'string' || !(COMMENT.test(part) || REMARK.test(part))) continue;
+    const bare = COMMENT.test(part) ? [] : [part.replace(REMARK, '')];
+    const shorter = [...kept.slice(0, at), ...bare, ...kept.slice(at + 1)];
+    if (isSameData(read(shorter), meaning)) kept = shorter;
+  }
+  return kept;
+}
+
 /**
  * The steps of a saved story rest on its opening, so a heading such as `Leader: n3` must not change that. It is a fact only in a
  * text that states others.
@@ -59,7 +90,7 @@ function withEmptyLogs(text: string): string {
 }
 
 /** Without `|`, YAML joins the lines of a text. If nothing else parts the logs, this restores the lines of the file. */
-export function unfold(file: YamlFile, text: string): string {
+function unfold(file: YamlFile, text: string): string {
   if (/[\n|:]|^\[\s*\[/.test(text.trim())) return text;
   const words = file.linesOf(['logs'], text.replaceAll(' ', '\n'));
   return words.map((word, place) => word.text + (words[place + 1]?.line === word.line ? ' ' : '\n')).join('');

@@ -3,9 +3,9 @@ import { closestWord } from '../../core/base/closest-word.ts';
 import { countOf, oneLine } from '../../core/base/text.ts';
 import type { NodeId } from '../../core/raft/types.ts';
 import type { Action } from '../../core/timeline/run/action.ts';
-import { actionSchema, describeSchemaError, MAX_CLIENTS } from '../../core/timeline/run/run-schema.ts';
+import { actionSchema, describeSchemaError, MAX_CLIENTS, MAX_NODES } from '../../core/timeline/run/run-schema.ts';
 import { findContentError } from '../../core/timeline/input/validate-action.ts';
-import type { World } from '../../core/timeline/run/world.ts';
+import { isSameData, nodeIds, type World } from '../../core/timeline/run/world.ts';
 import { isOn, splitWords } from '../../play/control/commands/arguments.ts';
 import { commandRecords, findCommand, findCommandOfLine } from '../../play/control/commands/catalog.ts';
 import { type ClusterCommand, isClusterCommand } from '../../play/control/commands/command.ts';
@@ -71,6 +71,18 @@ export function parseScenarioLine(line: string): ScenarioLine | { readonly error
   const meant = closestWord(name, ['until', ...verbs]);
   const hint = meant === undefined || meant === name ? '' : ` Did you mean ${meant}?`;
   return { error: `“${oneLine(name)}” is not a known command.${hint}` };
+}
+
+/** Returns a valid line without the comment at its end. Words after a `#` stay if the line needs them, as in JSON or a region's name. */
+export function removeLineComment(line: string, world: World): string {
+  const parsed = parseScenarioLine(line);
+  if ('error' in parsed || parsed.type === 'action') return line;
+  if (parsed.type === 'until') return line.slice(0, line.indexOf(parsed.condition, 'until'.length)) + parsed.condition;
+  if (parsed.type !== 'command') return removeComment(line);
+  const { command } = parsed;
+  const bare = removeComment(command);
+  const read = (text: string): unknown => parseScenarioCommand(text, nodeIds(MAX_NODES), 'n1', 'n2', world);
+  return isSameData(read(bare), read(command)) ? line.slice(0, -command.length) + bare : line;
 }
 
 function parseAction(json: string): ScenarioLine | { readonly error: string } {

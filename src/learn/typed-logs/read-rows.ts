@@ -23,7 +23,7 @@ export const MAX_LINE_LENGTH = 2_000;
 export const COMMENT = /^\s*(?:#|\/\/)/;
 const LONG_RULE = /^[\s|+:]*[-=]{3}[\s|+:=-]*$/;
 const SHORT_RULE = /^\s*\|(?:\s*:?-+:?\s*\|)+\s*$/;
-const REMARK = /(?<=\S)\s+(?:#(?!(?:\w+| \d+) *[:=]|\d)|\/\/|(?:<-+|←)(?=.*\p{L}))([^\t]*)\s*$/u;
+export const REMARK = /(?<=\S)\s+(?:#(?!(?:\w+| \d+) *[:=]|\d)|\/\/|(?:<-+|←)(?=.*\p{L}))([^\t]*)\s*$/u;
 /** The gap before each further node of `S1: 1 2, S2: 1` and `A [1, 2] B [1]`. */
 const NEXT_NODE =
   /(?<=[:=[].*(?:[\d\]?-]|down))[ ,;]+(?=(?:(?:server|node|follower|replica|peer) ?(?:\d+|[a-z])|[a-z]\d*|leader)(?: \([^()]*\))? *(?::|=? *\[))/i;
