@@ -13,8 +13,9 @@ interface Result {
 }
 
 /**
- * Counts the mutants of the example that the targeted scenarios catch, and prints the survivors. Scenarios were written for the
- * survivors of sample 1, so sample 2 is the default. `MUTANTS_SAMPLE` chooses another, and `MUTANTS_PRINT=all` prints the caught ones too.
+ * Counts the mutants of the example that the targeted scenarios catch, and prints the survivors. Several scenarios were written for the
+ * survivors of sample 1, and only one for sample 2, which is the default.
+ * `MUTANTS_SAMPLE` chooses another, and `MUTANTS_PRINT=all` prints the caught ones too.
  */
 export function run(report: Report): void {
   const { MUTANTS_SAMPLE: sample = '2', MUTANTS_PRINT: printed } = process.env;

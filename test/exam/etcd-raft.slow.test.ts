@@ -19,6 +19,8 @@ const notReached = [
   'commits-only-confirmed',
   // Its leader does not send an acknowledged entry again.
   'crashes-in-resent-entries',
+  // It saves its commit index, so it ignores a late snapshot even after a restart.
+  'keeps-a-later-term-after-a-snapshot',
   // It does not answer a request of an earlier term.
   'ignores-a-late-vote-refusal',
   'ignores-a-late-append-refusal',

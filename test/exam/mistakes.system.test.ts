@@ -19,6 +19,16 @@ describe('A single mistake in the example is caught by its scenario, which names
 it('a second vote after a restart is not blamed on the disk if the first one was saved', () =>
   expectRule([['isCurrent && isFree &&', 'isCurrent &&']], 'remembers-its-vote', 'votes-twice'));
 
+it('names both causes if the messages cannot show whether a restart or a later snapshot has lost an entry', () => {
+  const id = 'keeps-a-later-term-after-a-snapshot';
+  const program = programOf(
+    edited([['this.termAt(index) === last', 'this.termAt(index + 1) === last'], ...withoutState]),
+  );
+  expect(outcomesOf(program, { checks: [id], explained })[id]).toMatchObject({
+    clues: { cause: expect.stringMatching(/A save is missing.* Or InstallSnapshot has dropped the entry/) as unknown },
+  });
+});
+
 it.each([true, false])('a reply that waits for a held clock still shows the mistake (ids: %s)', (hasIds) =>
   expectRule(
     [['if (term < this.currentTerm) return this.refuse(leader, 0);', ''], ...lateReplies(hasIds), ...withoutState],

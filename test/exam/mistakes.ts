@@ -332,6 +332,13 @@ export const mistakes: readonly Mistake[] = [
   mistake('a snapshot that drops the entries after it', 'keeps-entries-after-a-snapshot', 'snapshot-drops-entries', [
     [keepsTail, '[]'],
   ]),
+  mistake(
+    'a snapshot whose term is compared with the entry after it',
+    'keeps-a-later-term-after-a-snapshot',
+    'snapshot-drops-entries',
+    [['this.termAt(index) === lastIncludedTerm', 'this.termAt(index + 1) === lastIncludedTerm']],
+    'log-not-saved',
+  ),
   mistake('a snapshot that goes back', 'ignores-an-old-snapshot', 'snapshot-goes-back', [
     ['if (index > this.commitIndex) {', '{'],
   ]),

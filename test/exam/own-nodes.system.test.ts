@@ -32,7 +32,7 @@ describe('Our own nodes fail nothing', () => {
   });
 
   it('with one entry for each append, and a leader that saves late', { tags: ['slow'] }, () => {
-    expectNoFailure({ entriesPerAppend: 1, savesLate: true }, neverReached);
+    expectNoFailure({ entriesPerAppend: 1, savesLate: true }, [...neverReached, 'keeps-a-later-term-after-a-snapshot']);
   });
 });
 

@@ -192,13 +192,14 @@ export const variations: readonly Variation[] = [
   {
     name: 'a campaign at each start',
     edits: [['this.restoreSnapshot(); this.resetElectionTimer();', 'this.restoreSnapshot(); this.startElection();']],
+    notReached: ['keeps-a-later-term-after-a-snapshot'],
   },
   { name: 'messages without their zeros', edits: withoutZeros },
   { name: 'messages without their zeros, and no reported state', edits: [...withoutZeros, ...withoutState] },
   {
     name: 'one entry for each message',
     edits: [['MAX_ENTRIES = 8', 'MAX_ENTRIES = 1']],
-    notReached: ['crashes-in-resent-entries', 'keeps-entries-after-a-snapshot'],
+    notReached: ['crashes-in-resent-entries', 'keeps-entries-after-a-snapshot', 'keeps-a-later-term-after-a-snapshot'],
   },
   {
     name: 'all entries in one message',
@@ -232,6 +233,7 @@ export const variations: readonly Variation[] = [
         'this.restoreSnapshot(); this.commit(this.known ?? 0); this.resetElectionTimer();',
       ],
     ],
+    notReached: ['keeps-a-later-term-after-a-snapshot'],
   },
   { name: 'snapshots in chunks', edits: chunked },
   { name: 'snapshots in chunks, and no reported state', edits: [...chunked, ...withoutState] },

@@ -2,6 +2,7 @@ import { replayAfterCompaction } from './scenarios/after-compaction.ts';
 import { crashScenarios } from './scenarios/crashes.ts';
 import { electionScenarios } from './scenarios/elections.ts';
 import { lateElectionRefusals, lateSnapshotRefusal } from './scenarios/late-refusals.ts';
+import { lateSnapshot } from './scenarios/late-snapshot.ts';
 import { refusalOnEmptyLog } from './scenarios/refusal-on-empty-log.ts';
 import { replicationScenarios } from './scenarios/replication.ts';
 import type { Scenario } from './scenarios/scenario.ts';
@@ -40,6 +41,7 @@ export const checks: readonly Check[] = [
   ...inStage('crashes', [...crashScenarios, ...secondVotesAfterCrashes]),
   ...inStage('snapshots', snapshotScenarios),
   ...inStage('snapshots', [
+    lateSnapshot,
     lateSnapshotRefusal,
     secondVoteAfterSnapshotRefusal,
     voteAfterSnapshot,

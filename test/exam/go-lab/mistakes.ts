@@ -246,6 +246,17 @@ export const mistakes: readonly Mistake[] = [
     edits: [['kept = append(kept, rf.log[index+1-rf.base:]...)', '']],
   },
   {
+    name: 'a snapshot whose term is compared with the entry after it',
+    scenario: 'keeps-a-later-term-after-a-snapshot',
+    rule: 'snapshot-drops-entries',
+    edits: [
+      [
+        'rf.compact(args.LastIncludedIndex,',
+        'if i := args.LastIncludedIndex; i < rf.lastIndex() && rf.at(i+1).Term != args.LastIncludedTerm { rf.log = rf.log[:1] }\n$&',
+      ],
+    ],
+  },
+  {
     name: 'an index before the snapshot',
     scenario: 'entries-before-a-snapshot',
     rule: 'program-fails',

@@ -1,7 +1,7 @@
 import type { LogPlace } from '../../../core/raft/types.ts';
 import { holds, type Log, termAt } from '../program/node-state.ts';
 import { commandIn } from '../program/rpc.ts';
-import { sendsOf } from '../program/step.ts';
+import { rpcIn, sendsOf, type Step } from '../program/step.ts';
 import { inSentences } from './clues.ts';
 import type { Finding } from './exam-rules.ts';
 import { ancestorAt, isNewer, type KnownEntry, nameEntry } from './known-entries.ts';
@@ -42,14 +42,23 @@ export function describePromise({ promisedIn, entry }: NodeRecord): string {
   return `has ${promisedIn?.after.role === 'leader' ? 'committed' : 'acknowledged'} ${nameEntry(entry)}`;
 }
 
+/** The first InstallSnapshot since a restart that is suspected of a loss. Either of the two can have lost the entry. */
+function findSnapshotAfterRestart({ suspect, possibleTruncations, life: { start } }: NodeRecord): Step | undefined {
+  if (suspect !== 'log-not-saved' || start === undefined) return undefined;
+  return possibleTruncations.find((step) => step.atUs > start.atUs && rpcIn(step)?.kind === 'snapshot');
+}
+
 /** `sign` says how the lack shows: "it refuses …". */
 export function explainMissingEntry(context: StepContext, sign: string): Finding {
   const { step, record, drawn } = context;
   const { entry, suspect, possibleTruncations, promisedIn } = record;
   const isLacking = step.reported.log !== undefined || (drawn.log !== undefined && !hasEntry(drawn.log, entry));
   const wasShown = wasEntryShown(record);
+  const snapshot = findSnapshotAfterRestart(record);
   if (wasShown && isLacking) {
-    return finding(context, suspect, `has lost ${nameEntry(entry)}, on which the cluster relies: ${sign}.`);
+    const hasSurvivedRestart = snapshot !== undefined && (record.lacked?.step ?? step).atUs >= snapshot.atUs;
+    const rule = hasSurvivedRestart ? 'snapshot-drops-entries' : suspect;
+    return finding(context, rule, `has lost ${nameEntry(entry)}, on which the cluster relies: ${sign}.`);
   }
   const found = finding(context, suspect, `${describePromise(record)}, but later ${sign}.`);
   if (suspect === 'answers-before-saving' || step.reported.log !== undefined) return found;
@@ -58,6 +67,12 @@ export function explainMissingEntry(context: StepContext, sign: string): Finding
   }
   const unstored = explainUnstored(context, found);
   if (unstored !== undefined) return unstored;
+  if (snapshot !== undefined) {
+    return withOtherCause(
+      withOtherCause(found, 'InstallSnapshot has dropped the entry after the restart'),
+      'the node has acknowledged the entry without storing it',
+    );
+  }
   if (possibleTruncations.length > 0 || suspect !== 'drops-matching-entries') {
     return withOtherCause(found, 'the node has acknowledged the entry without storing it');
   }

@@ -1,4 +1,4 @@
-import { endOf, holds } from '../program/node-state.ts';
+import { endOf, holds, termAt } from '../program/node-state.ts';
 import { snapshotIn } from '../program/step.ts';
 import { findConflict, lastOf, logAfter, logOf } from './logs.ts';
 import { atDelivery, atRestart, atStep, deliveriesIn, type Situation } from './situation.ts';
@@ -51,6 +51,16 @@ export const snapshotInsideLog = atDelivery(
   ({ node, rpc: { term, last }, before }, context) => {
     const log = logOf(node, context);
     return term >= before.term && before.commit < last.index && holds(log, last) && last.index < endOf(log).index;
+  },
+);
+
+export const snapshotBeforeLaterTerm = atDelivery(
+  ['snapshot'],
+  'a follower receives a snapshot that ends with an entry that it has not committed, and its next entry has a later term',
+  ({ node, rpc: { term, last }, before }, context) => {
+    const log = logOf(node, context);
+    const isBeforeLaterTerm = (termAt(log, last.index + 1) ?? 0) > last.term;
+    return term >= before.term && before.commit < last.index && holds(log, last) && isBeforeLaterTerm;
   },
 );
 
