@@ -23,7 +23,11 @@ const failed = (rule: ExamRuleId, place?: string): Outcome => ({
 
 function print(
   outcomes: readonly Outcome[],
-  { gap, chosen = checks.slice(0, outcomes.length), ...flags }: { gap?: Gap; chosen?: typeof checks; json?: true } = {},
+  {
+    gap,
+    chosen = checks.slice(0, outcomes.length),
+    ...flags
+  }: { gap?: Gap; chosen?: typeof checks; json?: true; only?: string } = {},
 ): { code: number; out: string; beforeEnd: string } {
   let out = '';
   const terminal = { out: (text: string) => (out += text), progress: () => undefined } as unknown as Terminal;
@@ -122,7 +126,8 @@ it.each([
   ['half of the checks are not reached', 0, [passed, warned, missed, missed]],
   ['most of the checks that count are not reached', 3, [passed, missed, missed, ruledOut, notBegun]],
   ['most checks do not apply', 0, [passed, ruledOut, ruledOut]],
-  ['most checks have not begun', 0, [passed, notBegun, notBegun]],
+  ['one check has not begun', 3, [passed, passed, notBegun]],
+  ['one check fails and another has not begun', 1, [failed('votes-twice'), notBegun]],
   ['one check fails and most are not reached', 1, [failed('votes-twice'), missed, missed]],
 ])('if %s, the exit code is %i', (_, code, outcomes) => {
   expect(print(outcomes).code).toBe(code);
@@ -139,6 +144,47 @@ it('says after the stages that the exam is partial, even if only a late stage is
   expect(print(outcomes, { json: true }).out).toContain(
     `{"type":"totals","partial":[{"type":"not-reached","stage":"snapshots","checks":${count},"of":${count}}],`,
   );
+});
+
+const passingExcept = (stage: string, outcome: Outcome, chosen = checks): readonly Outcome[] =>
+  chosen.map((check) => (check.stage === stage ? outcome : passed));
+
+it('is partial if a stage has not begun, and ends with the option that chooses the other stages', () => {
+  const outcomes = passingExcept('crashes', notBegun);
+  const count = outcomes.filter((outcome) => outcome === notBegun).length;
+  const { code, out } = print(outcomes);
+  expect(out.split('\n').slice(-6)).toEqual([
+    'The exam is partial',
+    '    The program has not begun the crashes stage.',
+    '',
+    'To examine only what the program has begun, use --only elections,replication,snapshots,random',
+    `Partial: ${checks.length - count} passed, 0 failed, ${count} not begun`,
+    '',
+  ]);
+  expect(code).toBe(3);
+  expect(print(outcomes, { json: true }).out).toContain(
+    `{"type":"totals","partial":[{"type":"not-begun","stage":"crashes","checks":${count},"of":${count}}],`,
+  );
+});
+
+it('suggests no stage or scenario that was not chosen', () => {
+  const chosen = checks.filter(({ id, stage }) => id === 'votes-once' || stage === 'crashes');
+  const { out } = print(passingExcept('crashes', notBegun, chosen), { chosen, only: 'votes-once,crashes' });
+  expect(out).toContain('use --only votes-once\n');
+});
+
+it('suggests no empty list if no chosen stage has begun', () => {
+  expect(print([notBegun]).out).toContain('Once the program has begun a stage, choose that stage with --only.');
+});
+
+it('does not count a stage that does not apply', () => {
+  const { code, out } = print(passingExcept('snapshots', { ...notBegun, why: 'not-applicable' }));
+  expect(out).not.toMatch(/partial|--only/i);
+  expect(code).toBe(0);
+});
+
+it('does not call an exam partial for the stages that a failing program has not begun', () => {
+  expect(print([failed('votes-twice'), notBegun]).out).not.toMatch(/partial|has begun/i);
 });
 
 it('does not pass an exam that ends before its last check', () => {

@@ -130,9 +130,20 @@ describe('whitewater test', () => {
     expect(code).toBe(3);
   });
 
+  it('exits with 3 for a Raft that never saves, and with 0 for the choice that it suggests', async () => {
+    const path = write('raft.ts', edited([['this.host.save({ currentTerm, votedFor, log, snapshot });', '']]));
+    const { code, out } = await exam(path, '--only', `${first},crashes`);
+    expect(out).toContain('The program has not begun the crashes stage.');
+    expect(code).toBe(3);
+    const [, fewer = ''] = /use --only (\S+)/.exec(out) ?? [];
+    expect(await exam(path, '--only', fewer)).toMatchObject({ code: 0 });
+  });
+
   it('counts the scenarios of a stage that lack only the writes', slow, async () => {
     const path = write('raft.ts', edited([['onPropose(command', 'unused(command']]));
-    const { out } = await exam(path, '--only', 'crashes');
+    const { code, out } = await exam(path, '--only', 'crashes');
+    expect(out).toMatch(/\d+ of \d+ checks in the crashes stage need a stage that the program has not begun/);
+    expect(code).toBe(3);
     expect(out).toMatch(/\d passed, (\d+) not begun\n {2}not begun {3}\1 checks: /);
   });
 

@@ -22,6 +22,13 @@ describe('whitewater test --maelstrom', () => {
     expect(code).toBe(0);
   });
 
+  it('does not choose the crashes stage without --restarts, and says so', async () => {
+    const { code, out } = await runWhitewater([...maelstrom, '--runs', '1', '--', ...node]);
+    expect(out).toContain('The crashes stage is left out, because nodes are restarted only with --restarts.');
+    expect(out).not.toMatch(/^Crashes|not begun|not run/m);
+    expect(code, out).toBe(0);
+  });
+
   it('exits with 1 after a broken rule, and saves the run in the folder of --out', async () => {
     const folder = emptyFolder();
     const flags = ['--only', 'needs-a-majority', '--json', '--out', folder];
@@ -39,6 +46,8 @@ describe('whitewater test --maelstrom', () => {
     ['no command', [], 'Name your node'],
     ['a limit for steps', ['--step-timeout', '9', '--', 'node'], '--step-timeout does not work'],
     ['restarts without a folder', ['--restarts', '--', 'node'], '--restarts needs {data}'],
+    ['the crashes stage without restarts', ['--only', 'elections,crashes', '--', 'node'], 'crashes needs --restarts'],
+    ['a crash without restarts', ['--only', 'remembers-its-log', '--', 'node'], 'remembers-its-log needs --restarts'],
     ['an empty command', ['--', ''], 'Name your node'],
     ['a command that does not exist', ['--', 'no-such-node'], 'there is no command no-such-node'],
     ['a path that leads through a file', ['--', join(script, 'node')], 'there is no command'],

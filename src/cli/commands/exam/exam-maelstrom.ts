@@ -11,6 +11,8 @@ export interface MaelstromFlags extends PrinterFlags {
   readonly restarts?: true;
 }
 
+const NO_CRASHES = 'The crashes stage is left out, because nodes are restarted only with --restarts.';
+
 /** `whitewater test --maelstrom`. Returns the exit code, and leaves no process behind. */
 export async function examineMaelstromNode(
   command: readonly string[],
@@ -25,13 +27,18 @@ export async function examineMaelstromNode(
     return reportError(terminal, flags, message, EXIT.invalid);
   }
   const printer = new ExamPrinter(chosen, flags, terminal);
+  const shouldMentionCrashes = flags.restarts !== true && flags.only === undefined;
   const host = new ProcessHost(command);
   const close = (): void => host.close();
   const { signal, stopped } = onStopSignal();
   process.on('exit', close);
   try {
     const exam = examineMaelstrom(host, { ...options, canRestart: flags.restarts === true }, (event) =>
-      printer.print(event),
+      printer.print(
+        event.type === 'surveyed' && shouldMentionCrashes
+          ? { ...event, notes: [...(event.notes ?? []), NO_CRASHES] }
+          : event,
+      ),
     );
     await Promise.race([exam, stopped]);
   } finally {

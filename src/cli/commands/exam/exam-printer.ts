@@ -10,6 +10,7 @@ import { examRules } from '../../../exam/core/rules/exam-rules.ts';
 import { describeCauses } from './cause-text.ts';
 import {
   type CheckResult,
+  describeFewerStages,
   describeGap,
   describePartial,
   describeStage,
@@ -26,6 +27,7 @@ export interface PrinterFlags extends OutputOptions {
   /** The folder for the runs that fail. */
   readonly out: string;
   readonly mapping?: string;
+  readonly only?: string;
 }
 
 /** The fields of an outcome in `--json`. A check with a warning has passed. */
@@ -128,6 +130,9 @@ export class ExamPrinter {
       gap,
       outOfTime: runCountIn(results).outOfTime,
     };
+    if (shortfalls.some((one) => one.type === 'not-begun')) {
+      this.#printText(describeFewerStages(results, this.#flags.only));
+    }
     printResult(
       this.#terminal,
       this.#flags,

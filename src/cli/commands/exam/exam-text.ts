@@ -5,6 +5,8 @@ import { describeShortfall, type Shortfall } from '../../../exam/core/report/con
 import { explainMissingRuns, type RunCount } from '../../../exam/core/run-count.ts';
 import { stages } from '../../../exam/core/subject.ts';
 import { wrapText } from '../../help/help-text.ts';
+import { splitList } from '../../terminal/shell-words.ts';
+import { isNamed } from './choose-checks.ts';
 
 const WIDTH = 100;
 const INDENT = ' '.repeat(4);
@@ -85,6 +87,16 @@ export function describeStage(stage: Check['stage'], results: readonly CheckResu
 
 export function describePartial(shortfalls: readonly Shortfall[]): string {
   return `The exam is partial\n${indented(shortfalls.map(describeShortfall))}`;
+}
+
+/** Suggests the names of `--only` that have no check left to begin. Without `only`, all stages were chosen. */
+export function describeFewerStages(results: readonly CheckResult[], only: string | undefined): string {
+  const notBegun = results.filter(({ outcome }) => markOf(outcome) === 'not begun').map(({ check }) => check);
+  const names = only === undefined ? results.map(({ check }) => check.stage) : splitList(only);
+  const begun = [...new Set(names)].filter((name) => !notBegun.some((check) => isNamed(check, name)));
+  return begun.length === 0
+    ? '\nOnce the program has begun a stage, choose that stage with --only.'
+    : `\nTo examine only what the program has begun, use --only ${begun.join(',')}`;
 }
 
 /** At most three lines: what the exam cannot read, what that costs, and what helps. */

@@ -3,13 +3,13 @@ import { existsSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { shown } from '../../../core/base/text.ts';
 import { checks as simulatedChecks } from '../../../exam/core/checks.ts';
 import { maelstromChecks } from '../../../exam/core/maelstrom/scenarios.ts';
 import { MAX_PORT } from '../../../adapter/server/config/addresses.ts';
 import { MAX_SEED } from '../../../core/timeline/run/run.ts';
 import { chooseProgram } from '../../../exam/node/disk-program.ts';
 import { ExamCutShort, runExam } from '../../../exam/node/run-exam.ts';
+import { chooseChecks } from './choose-checks.ts';
 import { examineMaelstromNode, type MaelstromFlags } from './exam-maelstrom.ts';
 import { readExamOptions } from './exam-options.ts';
 import { ExamPrinter } from './exam-printer.ts';
@@ -18,11 +18,9 @@ import { helpText } from '../../help/help-text.ts';
 import { parsePositiveInteger, parseUpTo } from '../../option-parsers.ts';
 import { onStopSignal } from '../../terminal/signals.ts';
 import { type AddCommand, EXIT, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';
-import { splitList } from '../../terminal/shell-words.ts';
 
 interface TestFlags extends WatchFlags, MaelstromFlags {
   readonly list?: true;
-  readonly only?: string;
   readonly watch?: true;
 }
 
@@ -47,13 +45,14 @@ A check that is not reached or not begun can have "why": "not-judged" or "not-ap
 Without --all-runs, the random stage stops after one minute, or three minutes after the start of the exam. With --maelstrom, only the second limit holds.
 Its result and the totals then have "outOfTime":{"runsLeft":…,"nextSeed":…}. That does not change the exit code.
 
-An exam is partial if it cannot reach most of the selected, applicable checks of a stage that the program has begun, cannot read the messages,
-cannot judge a check, or ends early. The totals then begin with "partial", a list of the reasons.
+An exam is partial if the program has not begun a chosen stage. Use --only to choose fewer stages. It is also partial if it cannot reach most of the
+chosen, applicable checks of a stage, cannot read the messages, cannot judge a check, or ends early. The totals then begin with "partial", a list of the reasons.
+A stage that does not apply to the program does not count. With --maelstrom, the crashes stage is chosen only with --restarts.
 
 With --watch, {"type":"listening","page":…} comes first, and {"type":"started","changed":[…]} before each exam. Ctrl-C then exits with 0.
 
 Exit codes:
-  0  at least one stage was examined, nothing fails, and the exam is not partial; there can be warnings
+  0  each chosen stage that applies was examined, and nothing fails; there can be warnings
   1  a rule is broken, the cluster stalls, or the program fails or hangs after its start
   2  the program does not build or start, or an option is invalid
   3  nothing could be examined, the program is not deterministic, or the exam is partial or was stopped`;
@@ -128,12 +127,8 @@ async function test(words: readonly string[], flags: TestFlags, terminal: Termin
     return refuse('Name your node: whitewater test --maelstrom -- COMMAND.');
   }
   if (isUnnamed) return refuse('Name your program: whitewater test raft.ts, or whitewater test -- COMMAND.');
-  const names = flags.only === undefined ? undefined : splitList(flags.only);
-  const unknown = names?.find((name) => !checks.some(({ id, stage }) => name === id || name === stage));
-  if (unknown !== undefined) {
-    return refuse(`There is no stage or scenario ${shown(unknown)}. --list prints their names.`);
-  }
-  const chosen = checks.filter(({ id, stage }) => names?.some((name) => name === id || name === stage) ?? true);
+  const chosen = chooseChecks(checks, flags);
+  if ('error' in chosen) return refuse(chosen.error);
   const options = readExamOptions(chosen, flags);
   if ('error' in options) return refuse(options.error);
   if (flags.maelstrom === true) {

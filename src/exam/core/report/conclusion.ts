@@ -12,7 +12,7 @@ export function statusOf(outcome: Outcome | undefined): Status {
 
 /** A reason why an exam is partial. */
 export type Shortfall =
-  | { readonly type: 'not-reached'; readonly stage: Stage; readonly checks: number; readonly of: number }
+  | { readonly type: 'not-reached' | 'not-begun'; readonly stage: Stage; readonly checks: number; readonly of: number }
   | { readonly type: 'not-judged' | 'not-run'; readonly checks: number }
   | { readonly type: 'gap' };
 
@@ -36,23 +36,30 @@ export interface Conclusion {
  *
  * A correct design can evade a few scenarios, so a stage falls short only if more than half of its checks are not
  * reached. Each stage counts alone, because elections that pass say nothing about snapshots. Checks that do not apply
- * or have not begun are left out. Those that still wait are not, so no later result takes a shortfall back.
+ * or have not begun are left out of that share. Those that still wait are not, so no later result takes a shortfall back.
+ *
+ * A single check that has not begun makes the exam partial, because an unfinished program looks like an unsafe one: a Raft
+ * that never saves has not begun the crashes stage. After a failure it is no shortfall, because the failure can hide a stage.
  */
 export function conclude({ checks, outcomes, gap, isEnded }: ExamFacts): Conclusion {
   const count = (among: readonly Check[], ...statuses: readonly Status[]): number =>
     among.filter(({ id }) => statuses.includes(statusOf(outcomes.get(id)))).length;
+  const hasFailed = count(checks, 'failed') > 0;
   const shortfalls: Shortfall[] = [];
   for (const stage of new Set(checks.map((check) => check.stage))) {
     const own = checks.filter((check) => check.stage === stage);
     const missed = count(own, 'not-reached');
-    const applicable = own.length - count(own, 'not-applicable', 'not-begun');
-    if (2 * missed > applicable) shortfalls.push({ type: 'not-reached', stage, checks: missed, of: applicable });
+    const notBegun = count(own, 'not-begun');
+    const applicable = own.length - count(own, 'not-applicable');
+    const begun = applicable - notBegun;
+    if (2 * missed > begun) shortfalls.push({ type: 'not-reached', stage, checks: missed, of: begun });
+    if (notBegun > 0 && !hasFailed) shortfalls.push({ type: 'not-begun', stage, checks: notBegun, of: applicable });
   }
   if (gap !== undefined) shortfalls.push({ type: 'gap' });
   const unjudged = count(checks, 'not-judged');
   if (unjudged > 0) shortfalls.push({ type: 'not-judged', checks: unjudged });
   // Some failures end the exam on purpose, so the checks after them are no shortfall.
-  if (count(checks, 'failed') > 0) return { type: 'failed', shortfalls };
+  if (hasFailed) return { type: 'failed', shortfalls };
   const waiting = count(checks, 'waiting');
   if (isEnded && waiting > 0) shortfalls.push({ type: 'not-run', checks: waiting });
   if (shortfalls.length > 0) return { type: 'partial', shortfalls };
@@ -64,6 +71,10 @@ export function describeShortfall(shortfall: Shortfall): string {
   switch (shortfall.type) {
     case 'not-reached':
       return `It could not reach ${shortfall.checks} of ${pluralize(shortfall.of, 'check')} in the ${shortfall.stage} stage.`;
+    case 'not-begun':
+      return shortfall.checks === shortfall.of
+        ? `The program has not begun the ${shortfall.stage} stage.`
+        : `${shortfall.checks} of ${shortfall.of} checks in the ${shortfall.stage} stage ${shortfall.checks === 1 ? 'needs' : 'need'} a stage that the program has not begun.`;
     case 'not-judged':
       return `It could not judge ${pluralize(shortfall.checks, 'check')}.`;
     case 'not-run':

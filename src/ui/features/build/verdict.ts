@@ -166,11 +166,13 @@ function summarize(exam: ExamState): BuildVerdict {
       : []),
     ...describeMissingRuns(exam),
   ]);
-  if (type === 'partial') {
+  // A beginner always has some stages left, so those get the next step instead of a warning.
+  const obstacles = shortfalls.filter((one) => one.type !== 'not-begun');
+  if (type === 'partial' && obstacles.length > 0) {
     return {
       kind: 'open',
       title: 'The exam is partial',
-      text: shortfalls.map((one) => (one.type === 'gap' && gap ? gap.reason : describeShortfall(one))).join(' '),
+      text: obstacles.map((one) => (one.type === 'gap' && gap ? gap.reason : describeShortfall(one))).join(' '),
       remark: `Nothing fails${isEnded ? '' : ' so far'}, but that is not a pass. Choose a scenario to see its result.`,
       pictured,
     };

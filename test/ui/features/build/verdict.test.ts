@@ -77,6 +77,13 @@ const wholeStage = (stage: string, outcome: Outcome): Record<string, Outcome> =>
   Object.fromEntries(checks.filter((check) => check.stage === stage).map(({ id }) => [id, outcome]));
 const unreached = wholeStage('crashes', { type: 'not-reached', reason: 'No leader.' });
 
+it('tells a beginner what passes and what comes next, although the exam is partial', () => {
+  const notBegun = { type: 'not-begun', reason: 'None.' } as const;
+  const exam = examWith({ ...wholeStage('crashes', notBegun), ...wholeStage('snapshots', notBegun) });
+  expect(summaryOf(exam)).toMatchObject({ kind: 'passed', title: 'Elections and replication pass. Next: crashes' });
+  expect(isRepaired(exam)).toBe(false);
+});
+
 it.each([
   ['a stage is not reached', examWith(unreached), 'in the crashes stage'],
   [
