@@ -155,6 +155,7 @@ const folders = {
   'src/adapter/server': {
     folders: ['src/adapter/protocol', 'src/core/yaml', ...node],
     packages: [
+      '@peculiar/x509',
       '@types/node',
       '@types/ws',
       'classic-level',
@@ -163,6 +164,7 @@ const folders = {
       'msgpackr',
       'pino',
       'prom-client',
+      'reflect-metadata',
       'valibot',
       'ws',
     ],

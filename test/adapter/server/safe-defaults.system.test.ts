@@ -74,7 +74,7 @@ describe('A store without a token', () => {
       sent.push(headers.authorization);
       response.writeHead(503).end();
     }).listen(port, '127.0.0.1');
-    onTestFinished(() => void other.close().closeAllConnections());
+    onTestFinished(() => other.close().closeAllConnections());
     await eventually('the client has dialled again', () => sent.length > 2 || undefined);
     expect(new Set(sent)).toEqual(new Set([undefined]));
   });

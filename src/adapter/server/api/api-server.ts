@@ -101,7 +101,7 @@ export class ApiServer {
 
   /** All IP addresses at which it listens. `localhost` can stand for two. */
   get addresses(): readonly AddressInfo[] {
-    return [...this.#app.addresses(), ...this.#listeners.addresses];
+    return [...this.#app.addresses().filter((one) => typeof one !== 'string'), ...this.#listeners.addresses];
   }
 
   /** New connections use these certificates. */

@@ -43,7 +43,7 @@ function follow(calls: Readonly<Record<string, Promise<unknown>>>): readonly str
   for (const [name, call] of Object.entries(calls)) {
     call.then(
       () => ends.push(`${name} done`),
-      ({ outcome }: { outcome: string }) => ends.push(`${name} ${outcome}`),
+      (error: unknown) => ends.push(`${name} ${(error as { outcome: string }).outcome}`),
     );
   }
   return ends;
