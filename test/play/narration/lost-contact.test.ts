@@ -191,6 +191,20 @@ it('keeps the spelling of a device at the start of a title', () => {
   expect(text).toContain('. lectern (n1) wins an election');
 });
 
+it('gives no length of a stop that ended while the page heard no node', () => {
+  const tell = (lost: readonly string[]): string => {
+    const seen = play('kill 3; wait 500ms');
+    const at = (seconds: number, action: Action) => eventOf(action, seen.shownUs + seconds * 1_000_000);
+    seen.timeline.append([
+      ...lost.map((node) => at(1, { type: 'crash', node, reason: 'Silent.', isUnreachable: true })),
+      ...[...lost, 'n3'].map((node) => at(30, { type: 'revive', node })),
+    ]);
+    return /Faults:\*\* (.*)/.exec(write(seen, 'markdown'))?.[1] ?? '';
+  };
+  expect(tell(['n1', 'n2'])).toBe('lab-12 (n3) was down for an unknown time.');
+  expect(tell(['n2'])).toBe('lab-12 (n3) was down for 30.50 s.');
+});
+
 describe('The export of a page that has lost a voter', () => {
   const seen = watch(play(WRITES), ['n2']);
 

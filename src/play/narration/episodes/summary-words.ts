@@ -31,6 +31,7 @@ import { tellStretches } from './stretch-words.ts';
 import { lengthOf, type Stretch } from './stretches.ts';
 import { listPending, resolveUnanswered, type WriteFates } from './write-fates.ts';
 import { listFacts } from '../facts/fact.ts';
+import { hasUnseenChange } from './unseen-changes.ts';
 
 /** The first screen of a report: what failed, for how long, and whether a write was lost. */
 export interface Summary {
@@ -190,6 +191,7 @@ function nameStops(stops: readonly Stop[]): string {
 /** The most sentences about stopped nodes. Beyond it the stops are counted. */
 const MAX_NAMED = 3;
 const MAX_COMMAND_LENGTH = 60;
+const FOR_UNKNOWN_TIME = 'for an unknown time';
 
 function isLostContact({ state }: Stop): boolean {
   return state === 'unreachable';
@@ -208,7 +210,12 @@ function countNodes(stops: readonly Stop[]): string {
 }
 
 /** `verb` is for the sentence that only counts them. */
-function tellStops(stops: readonly Stop[], verb: string, excerpt: Excerpt): string[] {
+function tellStops(
+  stops: readonly Stop[],
+  verb: string,
+  excerpt: Excerpt,
+  isUnseen = (_stop: Stop): boolean => false,
+): string[] {
   const { toUs } = excerpt;
   const byNode = new Map<string, Stop[]>();
   for (const stop of stops) {
@@ -220,7 +227,7 @@ function tellStops(stops: readonly Stop[], verb: string, excerpt: Excerpt): stri
   for (const same of byNode.values()) {
     const [first] = same;
     if (first === undefined) continue;
-    const rest = `${first.state} ${tellStretches(same, toUs)}`;
+    const rest = `${first.state} ${same.some(isUnseen) ? FOR_UNKNOWN_TIME : tellStretches(same, toUs)}`;
     alike.set(rest, [...(alike.get(rest) ?? []), first.node]);
   }
   const stopped = [...alike].map(
@@ -228,7 +235,8 @@ function tellStops(stops: readonly Stop[], verb: string, excerpt: Excerpt): stri
   );
   const longestUs = stops.reduce((most, one) => Math.max(most, lengthOf(one, toUs)), 0);
   if (stopped.length <= MAX_NAMED) return stopped;
-  return [`${countNodes(stops)} ${verb} ${timesOf(stops.length)}, for ${durationOf(longestUs)} at most.`];
+  const length = stops.some(isUnseen) ? '' : `, for ${durationOf(longestUs)} at most`;
+  return [`${countNodes(stops)} ${verb} ${timesOf(stops.length)}${length}.`];
 }
 
 /** Undefined if the page reached all running nodes all the time. */
@@ -251,18 +259,22 @@ function tellContact({ stops, after }: Chronicle, excerpt: Excerpt): string | un
 /** A node that starts needs some time to connect, and its peers report only once a second. That is not a fault. */
 const MIN_DISCONNECTION_US = 2_000_000;
 
-function tellFaults({ stops: all, partitions, disconnections, actions }: Chronicle, excerpt: Excerpt): string {
+function tellFaults(chronicle: Chronicle, excerpt: Excerpt): string {
+  const { stops: all, partitions, disconnections, actions } = chronicle;
   const { toUs, provenance } = excerpt;
+  const isUnseen = (one: Stretch): boolean => provenance.origin === 'real' && hasUnseenChange(one, chronicle);
   const told = joinNoted(actions);
   const reloads = told.filter(({ whole }) => whole?.type === 'reload');
   const stops = all.filter((stop) => isFailure(stop) && !reloads.some((reload) => isPartOf(reload, stop)));
   // A stop that took no time is told by its action, for all nodes alike.
-  const sentences = tellStops(stops.filter(hasLasted), 'stopped', excerpt);
+  const sentences = tellStops(stops.filter(hasLasted), 'stopped', excerpt, isUnseen);
   const lasting = partitions.filter(hasLasted);
   const sameCut = excerpt.before.world.cuts.size === 0 ? nameOnlyCut(actions) : undefined;
   if (lasting.length > 0) {
     // A stretch can have several cuts, so "twice" would miscount them.
-    const when = tellStretches(lasting, toUs, {}, (count) => `in ${countOf(count)} periods`);
+    const when = lasting.some(isUnseen)
+      ? FOR_UNKNOWN_TIME
+      : tellStretches(lasting, toUs, {}, (count) => `in ${countOf(count)} periods`);
     sentences.push(`${capitalize(sameCut ?? CUT_FAULT)} ${when}.`);
   }
   const losses = disconnections.filter((one) => lengthOf(one, toUs) >= MIN_DISCONNECTION_US);
