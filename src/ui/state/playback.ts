@@ -88,6 +88,8 @@ export function createPlayback(
   let request = 0;
   /** The last older stretch, until the person returns to the live end. */
   let older: { readonly liveTimeline: Timeline; readonly events: OlderEvents } | undefined;
+  /** What the person was told about such a stretch. */
+  let remarked: string | undefined;
 
   const change = (changes: Partial<Playground>): void => {
     store.setState(withView({ ...store.getState(), ...changes }));
@@ -95,6 +97,7 @@ export function createPlayback(
   const showLive = (): void => {
     request += 1;
     older = undefined;
+    remarked = undefined;
     change({ cursor: undefined, replayedShare: undefined });
   };
   const setPlayback = (changes: Partial<Playback>): void => {
@@ -137,7 +140,8 @@ export function createPlayback(
         if (store.getState().playback !== undefined) older = found.older && { liveTimeline, events: found.older };
         if (!isWanted() || found.cursor === undefined) return;
         change({ timeline: found.timeline, cursor: found.cursor, shownUs, playback });
-        if (found.remark !== undefined) notify('info', found.remark);
+        if (found.remark !== undefined && found.remark !== remarked) notify('info', found.remark);
+        remarked = found.remark;
       } finally {
         if (isWanted()) store.setState({ replayedShare: undefined });
       }

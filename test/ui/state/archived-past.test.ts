@@ -49,7 +49,7 @@ it('an action that only the archive has is shown at its index, and plays on into
   expect(store.getState()).toMatchObject({ cursor: index, view: { atUs: 1_000_000 } });
   expect(store.getState().timeline.at(index)?.event).toMatchObject({ action: { type: 'kill' } });
   expect(store.getState().notices.map(({ message }) => message)).toEqual([
-    'This part of the timeline lacks the heartbeats that changed nothing.',
+    'Old parts of the timeline lack the heartbeats that changed nothing.',
   ]);
 
   actions.playback.watch({ fromUs: 900_000, untilUs: 5_900_000, speed: 1 });

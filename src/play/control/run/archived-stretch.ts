@@ -1,7 +1,7 @@
-import type { TimelineEvent } from '../events/event.ts';
-import { type Moment, Timeline } from '../timeline.ts';
-import { fold } from '../view/fold.ts';
-import type { IndexedEvent } from './heartbeat-filter.ts';
+import type { TimelineEvent } from '../../../core/timeline/events/event.ts';
+import { type Moment, Timeline } from '../../../core/timeline/timeline.ts';
+import { fold } from '../../../core/timeline/view/fold.ts';
+import type { IndexedEvent } from '../../../core/timeline/archive/heartbeat-filter.ts';
 
 /** How many indexes a stretch covers before and after the wanted event, so that a person can look back and go on. */
 const INDEXES_BEHIND = 10_000;

@@ -3,7 +3,7 @@ import { replayInSlices } from './simulated-engine.ts';
 import { Simulator } from '../../../core/sim/simulator.ts';
 import type { Run } from '../../../core/timeline/run/run.ts';
 import { findMoment, type Moment, Timeline } from '../../../core/timeline/timeline.ts';
-import { readArchivedStretch } from '../../../core/timeline/archive/archived-stretch.ts';
+import { readArchivedStretch } from './archived-stretch.ts';
 import { yieldToEventLoop } from './engine.ts';
 
 /** How many events after the wanted one are played too, so that a person can go on from there. */
@@ -59,7 +59,7 @@ async function findArchived(live: Timeline, wanted: Moment, onProgress: Request[
   const cursor = findMoment(timeline, wanted);
   return cursor === undefined
     ? { timeline, cursor: timeline.first, remark: 'The page no longer holds the events before this moment.' }
-    : { timeline, cursor, remark: 'This part of the timeline lacks the heartbeats that changed nothing.' };
+    : { timeline, cursor, remark: 'Old parts of the timeline lack the heartbeats that changed nothing.' };
 }
 
 /** The events of a run from its start. They are the same each time that the run is played. */

@@ -38,7 +38,7 @@ const BLOB_LENGTH = 500_000;
 
 /** Writes the export in the background, so that its size is known and saving takes no time. */
 export function useExport(
-  { timeline, seed, clock, control }: Playground,
+  { liveTimeline: timeline, seed, clock, control }: Playground,
   options: ExportOptions,
   linked: Linked,
 ): Written {

@@ -7,7 +7,7 @@ import { sabotageNames } from '../../../../src/core/raft/rules.ts';
 import { drawHandRun } from '../../../../src/core/sim/fuzz/draw-moves.ts';
 import { drawRun } from '../../../../src/core/sim/fuzz/draw-run.ts';
 import { recordRun } from '../../../../src/core/sim/simulator.ts';
-import { readArchivedStretch } from '../../../../src/core/timeline/archive/archived-stretch.ts';
+import { readArchivedStretch } from '../../../../src/play/control/run/archived-stretch.ts';
 import type { TimelineEvent } from '../../../../src/core/timeline/events/event.ts';
 import { excerptOf } from '../../../../src/core/timeline/export/excerpt.ts';
 import { ContactTracker } from '../../../../src/core/timeline/outages/contact-tracker.ts';
