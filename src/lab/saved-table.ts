@@ -1,3 +1,5 @@
+import { placeNodes } from '../core/timeline/regions/regions.ts';
+import { nodeIds } from '../core/timeline/run/world.ts';
 import { rangeName } from './experiments.ts';
 import { electionSettings } from './failover.ts';
 import type { LabCase } from './lab-case.ts';
@@ -35,7 +37,7 @@ function listSettings(
   return [
     ['nodes', nodes],
     ['one way ms', regions === undefined ? latencyMs : '-'],
-    ['regions', regions === undefined ? '-' : Object.values(regions.nodes).slice(0, nodes).join(', ')],
+    ['regions', regions === undefined ? '-' : Object.values(placeNodes(regions, nodeIds(nodes)).nodes).join(', ')],
     ['disk sync ms', syncMs],
     ...(one.type === 'load' ? [['clients', one.settings.clients] as const] : []),
     ...(election === undefined

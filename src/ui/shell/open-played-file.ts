@@ -2,7 +2,7 @@ import { PLAYED_FILE_HEADERS, PLAYED_FILE_PATH } from '../../adapter/protocol/pl
 import { decodeSpreadsheet } from '../../core/base/decode-text.ts';
 import { ClusterError } from '../../play/control/cluster-error.ts';
 import { loadChunk } from '../../play/control/load-chunk.ts';
-import { encodeLink } from '../../play/control/run/run-link.ts';
+import { encodeOwnLink } from '../../play/control/run/run-link.ts';
 import type { ReadRun } from '../../core/timeline/input/run-file.ts';
 import { openLogs } from '../state/places.ts';
 import type { WiredPlayground } from '../state/playground.ts';
@@ -27,7 +27,7 @@ export async function openPlayedFile(
   if (kind !== 'run') return (await loadFileOpener()).openDropped(store, actions, [file], openStory);
   const opened = await (await loadChunk(import('../../play/control/files/open-file.ts'))).readOpenedFile(file);
   if (!('run' in opened)) throw new ClusterError(`${file.name} is not a run.`);
-  const link = await encodeLink(opened.run.run, {});
+  const link = await encodeOwnLink(opened.run.run);
   return actions.outOfSight(async () => {
     await showBeside(page, opened.run.run, file.name, link);
     await play(opened.run);

@@ -1,18 +1,20 @@
 import { useEffect } from 'react';
 import { useActions, usePlayground, usePlaygroundStore } from '../state/hooks.ts';
 import { savedRunsOf } from '../state/runs/saved-runs.ts';
+import { useReturnCount } from '../widgets/use-return-count.ts';
 
-/** Reports a saved run beside the one shown. It looks again whenever another run is shown, because that saves the former one. */
+/** Reports a saved run beside the one shown. It looks again whenever another run is shown, because that saves the former one, and when another tab may have closed. */
 export function SecondRunWatcher({ onFound }: { readonly onFound: (isFound: true) => void }) {
   const store = usePlaygroundStore();
   const actions = useActions();
   const timeline = usePlayground(({ liveTimeline }) => liveTimeline);
+  const returns = useReturnCount();
   useEffect(() => {
     savedRunsOf(store, actions)
       .hasOtherRun()
       .then((isFound) => isFound && onFound(true))
       // The panel of the runs reports a list that cannot be read.
       .catch(() => undefined);
-  }, [store, actions, timeline, onFound]);
+  }, [store, actions, timeline, returns, onFound]);
   return null;
 }

@@ -15,7 +15,7 @@ export interface GateOptions {
   readonly queue: InputQueue;
   /** The cluster shown, with the methods that the store does not offer. */
   readonly cluster: () => ClusterControl;
-  readonly actions: Pick<PlaygroundActions, 'notify' | 'rewind' | 'clusters' | 'show'>;
+  readonly actions: Pick<PlaygroundActions, 'notify' | 'advise' | 'rewind' | 'clusters' | 'show'>;
   /** False for a playground that stores nothing, such as an embedded one. */
   readonly savesRuns: boolean;
 }
@@ -109,7 +109,7 @@ export function createChangeGate({ store, queue, cluster, actions, savesRuns }: 
     },
     async undo() {
       if (isDemonstration(store.getState())) {
-        actions.notify('info', 'There is nothing to undo.');
+        actions.advise('There is nothing to undo.');
         return undefined;
       }
       const { clock, challenge } = store.getState();
@@ -117,11 +117,11 @@ export function createChangeGate({ store, queue, cluster, actions, savesRuns }: 
       const undone = await (isSimulated(clock)
         ? takeBack()
         : gate.change({ type: 'undo' }, (control) => control.undo()));
-      if (undone === undefined) actions.notify('info', 'There is nothing to undo.');
+      if (undone === undefined) actions.advise('There is nothing to undo.');
       return undone;
     },
     async redo() {
-      if ((await press(() => cluster().redo())) === undefined) actions.notify('info', 'There is nothing to redo.');
+      if ((await press(() => cluster().redo())) === undefined) actions.advise('There is nothing to redo.');
     },
   };
   return gate;

@@ -312,7 +312,7 @@ function createActions(
   };
   const { queue } = options;
   const { rewind, playback, playFrame } = queuePlayback(createPlayback(store, { attempt, notify }), queue, attempt);
-  const gate = createChangeGate({ ...options, store, actions: { notify, rewind, clusters, show } });
+  const gate = createChangeGate({ ...options, store, actions: { notify, advise, rewind, clusters, show } });
   const loadSavedRuns = async (): Promise<SavedRuns> => {
     const { savedRunsOf } = await loadChunk(import('./runs/saved-runs.ts'));
     return savedRunsOf(store, { notify, clusters, show });
@@ -361,7 +361,7 @@ function createActions(
         const undone = await gate.undo();
         if (undone === undefined) return;
         const { describeUndone } = await loadChunk(import('../../play/control/commands/run.ts'));
-        notify('info', describeUndone(undone, real === undefined ? lastGroup : undoableGroup));
+        advise(describeUndone(undone, real === undefined ? lastGroup : undoableGroup));
       }),
     redo: () => attempt(gate.redo),
     select: (selection) => store.setState({ selection }),

@@ -24,8 +24,9 @@ export function useShortcuts(): void {
       event.preventDefault();
       if (historyKey === undefined) actions.show('help');
       // Elsewhere the person would not see what is undone.
-      else if (placeInAddress() === 'play' && logsInAddress() === undefined)
+      else if (placeInAddress() === 'play' && logsInAddress() === undefined) {
         actions[historyKey === 'undo' ? 'undoAndTell' : 'redo']();
+      }
     };
     addEventListener('keydown', listen);
     return () => removeEventListener('keydown', listen);

@@ -149,7 +149,9 @@ it('Runs has the cluster of a closed second tab, and not again after its deletio
   await third.page.evaluate(() => whitewater.play());
   await writeCity(third.page, 'Bergen');
   await third.page.close();
-  await page.reload();
+  // Without a screen, the browser does not move the focus. The lock of the closed tab can last a moment.
+  const returnAndList = () => page.evaluate(() => dispatchEvent(new Event('focus'))).then(() => listSavedValues(page));
+  await expect.poll(returnAndList).toContain('Bergen');
   await openSaved(page, /Oslo/);
   await page.evaluate(() => whitewater.play());
   await expect.poll(() => readCity(page)).toBe('Bergen');
@@ -168,8 +170,12 @@ it('a write that is typed on a focused node harms no node, and Ctrl-Z says what 
   await page.getByText('Undone: set key to 1.').first().waitFor();
   expect(await listActions()).toEqual([]);
 
-  await page.locator('.stage [data-node=n2]').press('Enter');
+  await page.locator('.stage [data-node=n2] .node-hull').click({ force: true });
+  await page.locator('.node-toolbar').waitFor();
+  await page.keyboard.press('Enter');
   await page.locator('.node-toolbar :focus').press('p');
+  await page.locator('.stage [data-node=n2][data-status=paused]').waitFor();
+  expect(await page.locator('.notice', { hasText: 'Undone' }).count()).toBe(0);
   await page.locator('.stage [data-node=n2][data-status=paused]:focus').press('ArrowRight');
   await page.locator('.stage [data-node=n3]:focus').press('Enter');
   await page.getByRole('button', { name: 'More actions' }).press('Enter');

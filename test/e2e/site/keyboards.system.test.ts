@@ -107,7 +107,8 @@ describe('On a Russian layout', () => {
   it('Ctrl-Z, Ctrl-Y, Ctrl-K and the letters of a node work, and other letters start a write', async () => {
     const { page } = await openPausedPlayground();
     const keyboard = await attachKeyboard(page);
-    await page.locator('.stage [data-node=n2]').focus();
+    await page.locator('.stage [data-node=n2]').press('Enter');
+    await page.locator('.node-toolbar :focus').waitFor();
     await keyboard.press('л', 'KeyK');
     await expect.poll(() => listActions(page)).toEqual(['kill']);
     await keyboard.press('я', 'KeyZ', CTRL);

@@ -61,17 +61,22 @@ export function encodeLink(run: Run, shown: Shown = {}): Promise<string | undefi
   return encode(PREFIX, JSON.stringify({ ...shown, run }));
 }
 
+/** As {@link encodeLink}, for a run that stays in this browser, and so can be as long as a link that is read. */
+export function encodeOwnLink(run: Run): Promise<string | undefined> {
+  return encode(PREFIX, JSON.stringify({ run }), MAX_READ_LENGTH);
+}
+
 /** Encodes the file of a story in the same way. */
 export function encodeStory(yaml: string): Promise<string | undefined> {
   return encode(STORY_PREFIX, yaml);
 }
 
-async function encode(prefix: string, content: string): Promise<string | undefined> {
+async function encode(prefix: string, content: string, maxLength = MAX_LINK_LENGTH): Promise<string | undefined> {
   const deflated = await pipe(new TextEncoder().encode(content), new CompressionStream('deflate'), Infinity);
   const text = btoa(Array.from(deflated, (byte) => String.fromCodePoint(byte)).join(''));
   const data = text.replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
   const link = `${prefix}${data}.${VERSION}`;
-  return link.length > MAX_LINK_LENGTH ? undefined : link;
+  return link.length > maxLength ? undefined : link;
 }
 
 /** Decodes the story in the `hash` of an address. Resolves to undefined if it has none that can be read. */

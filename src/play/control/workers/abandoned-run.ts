@@ -27,14 +27,14 @@ export async function keepInRuns(saved: SavedRun): Promise<void> {
   await openRunList().add(wholeRunOf(saved));
 }
 
-/** Passes the run of a slot to `use`, unless a page has that slot. No page can take the slot meanwhile. */
-export async function readFreeSlot(slot: string, use: (run: Run, cluster: string) => Promise<void>): Promise<void> {
+/** Passes the run of a slot to `keep`, unless a page has that slot. No page can take the slot meanwhile. */
+export async function readFreeSlot(slot: string, keep: (run: Run) => Promise<void>): Promise<void> {
   const release = await takeLock(lockOfSlot(slot));
   if (release === undefined) return;
   try {
     // The next page with that slot reports a journal that cannot be read.
     const { saved } = await new BrowserJournal(Promise.resolve(slot)).load();
-    if (saved !== undefined) await use(wholeRunOf(saved), saved.cluster);
+    if (saved !== undefined) await keep(wholeRunOf(saved));
   } finally {
     release();
   }

@@ -157,6 +157,11 @@ export function Results({ session }: { readonly session: LabSession }) {
       <Translatable as="p" className="note">
         {explainDashes(summaries, settings.nodes)}
       </Translatable>
+      {!cases.every(isPlayable) && (
+        <Translatable as="p" className="note">
+          Play cannot show the loads of several clients, because a run has at most 1,000 requests a second.
+        </Translatable>
+      )}
       {hasStalls(summaries) && <ElectionRates summaries={summaries} />}
     </section>
   );

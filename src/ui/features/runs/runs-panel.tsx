@@ -9,6 +9,7 @@ import { lazyPart } from '../../state/lazy-part.tsx';
 import { savedRunsOf, type SavedRuns } from '../../state/runs/saved-runs.ts';
 import { pluralize, secondsOf } from '../../../core/base/text.ts';
 import { errorMessage } from '../../../core/base/errors.ts';
+import { useReturnCount } from '../../widgets/use-return-count.ts';
 import './runs.css';
 
 const CompareDialog = lazyPart('The comparison', async () => (await import('./compare-dialog.tsx')).CompareDialog);
@@ -116,10 +117,11 @@ function useRunList() {
     },
     [saved],
   );
-  // Another run on the screen has changed the list.
+  const returns = useReturnCount();
+  // Another run on the screen has changed the list, and so can a tab that was closed.
   useEffect(() => {
     if (isStarted) change(() => Promise.all([saved.savePresent(), saved.saveClosedTabs()]));
-  }, [change, saved, timeline, isStarted]);
+  }, [change, saved, timeline, isStarted, returns]);
   return { saved, read, problem, change };
 }
 

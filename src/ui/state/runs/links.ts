@@ -1,4 +1,4 @@
-import { decodeLink, encodeLink, type LinkedRun } from '../../../play/control/run/run-link.ts';
+import { decodeLink, encodeOwnLink, type LinkedRun } from '../../../play/control/run/run-link.ts';
 import type { Playground, PlaygroundActions, PlaygroundStore } from '../store.ts';
 import { placementOf } from '../stage-view.ts';
 import { recall, remember } from '../../widgets/memory.ts';
@@ -133,7 +133,7 @@ export async function startBeside(
   run: Run,
   title: string,
 ): Promise<ClusterControl> {
-  const control = await showBeside(page, run, title, await encodeLink(run));
+  const control = await showBeside(page, run, title, await encodeOwnLink(run));
   // Only a cluster that has started has a slot, to which the saved run belongs.
   await control.status();
   savedRunsOf(page.store, page.actions).startAnew();
@@ -145,6 +145,6 @@ export async function saveLaterChanges({
   store,
   actions,
 }: Pick<PlaygroundContextValue, 'store' | 'actions'>): Promise<void> {
-  remember('link-run', `#${(await encodeLink(await store.getState().control.run())) ?? ''}`, 'sessionStorage');
+  remember('link-run', `#${(await encodeOwnLink(await store.getState().control.run())) ?? ''}`, 'sessionStorage');
   savedRunsOf(store, actions).startAnew();
 }

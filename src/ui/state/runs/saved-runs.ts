@@ -60,7 +60,8 @@ export class SavedRuns {
   /** Resolves to true if a run other than the present one is saved, once all work so far is done. */
   hasOtherRun(): Promise<boolean> {
     return this.#exclusive(async () => {
-      await saveClosedTabs(this.list);
+      // The panel of the runs reports a failure, and a person makes room there.
+      await saveClosedTabs(this.list).catch(() => undefined);
       return (await this.list.read()).runs.some(({ id }) => id !== this.#present.id);
     });
   }

@@ -1,6 +1,6 @@
+import { isByMachine } from '../../../core/timeline/run/action.ts';
 import { loadChunk } from '../../../play/control/load-chunk.ts';
 import type { RunList } from '../../../play/control/run/run-list.ts';
-import { hasOwnActions } from '../../../play/control/run/run-name.ts';
 import { listFurtherSlots } from '../../../play/control/workers/browser-journal.ts';
 import { recall, remember } from '../../widgets/memory.ts';
 
@@ -22,10 +22,11 @@ export function savedRunOf(slot: string): { id: string | undefined } {
 export async function saveClosedTabs(list: RunList): Promise<void> {
   for (const slot of listFurtherSlots()) {
     const { readFreeSlot } = await loadChunk(import('../../../play/control/workers/abandoned-run.ts'));
-    await readFreeSlot(slot, async (run, cluster) => {
+    await readFreeSlot(slot, async (run) => {
+      const own = run.actions.filter(({ action }) => !isByMachine(action));
       // A run that a person has deleted from the list returns only with further actions.
-      const [key, state] = [`saved-slot/${slot}`, `${cluster} ${run.actions.length}`];
-      if (!hasOwnActions(run) || recall(key) === state) return;
+      const [key, state] = [`saved-slot/${slot}`, `${run.seed} ${own.length} ${own.at(-1)?.atUs}`];
+      if (own.length === 0 || recall(key) === state) return;
       const saved = savedRunOf(slot);
       saved.id = await list.save(run, saved.id);
       remember(key, state);
