@@ -472,6 +472,7 @@ describe('A column that can name another person', () => {
     [`Email,Name [lab partner],Link\nann@uni.example,Bob,${A}`, ['ann@uni.example|A']],
     [`Email,Who helped you?,Link\nann@uni.example,Bob,${A}`, ['ann@uni.example|A']],
     [`Student,Student (reviewer),Link\nAnn,Bob,${A}`, ['Ann|A']],
+    [`Name,Name (lab partner),Link,Comment\n,Bob,${A}\nLee, Ann,Cem,${B},late`, ['|A?', '|B']],
     [`Name,Name (lab partner),Link\nAnn,Bob,${A}\nAnn,Cem,${B}\n,Dan,${B}`, ['Ann|A', 'Ann|B', '|B']],
     [`Name,Email (partner),Link\n,bob@uni.example,${A}`, ['|A']],
     [`ID,Name,Partner name,Link\n1,,Bob,${A}`, ['1|A']],

@@ -74,6 +74,10 @@ export function readColumns(heading: ListRow, rows: readonly ListRow[]): NamedRo
   const [nameColumns, identityColumns] = [findColumns(NAME_OR_STUDENT), findColumns(IDENTITY)];
   const hasStudents = nameColumns.length + identityColumns.length > 0;
   const unclearTitle = hasStudents ? undefined : written.find((_, at) => NAME_OR_STUDENT.test(titles[at] ?? ''));
+  // All the text of a row would include the column that can name another person.
+  const fallback = written.some((title, at) => NAME_OR_STUDENT.test(titles[at] ?? '') && hasUnknownRemark(title))
+    ? []
+    : 'all';
   const table = rows.map((row): TableRow => {
     const cells = split(row);
     const places = cells.flatMap((cell, at) => (looksLikeLink(cell) ? at : []));
@@ -83,7 +87,7 @@ export function readColumns(heading: ListRow, rows: readonly ListRow[]): NamedRo
     const fits = !isShifted && !cells.slice(titles.length).some(Boolean);
     const hasTitles = fits || cells.length === titles.length;
     if (unclearTitle !== undefined) return { row, cells, hasTitles, source: [] };
-    if (!hasStudents || !fits) return { row, cells, hasTitles, source: 'all' };
+    if (!hasStudents || !fits) return { row, cells, hasTitles, source: fallback };
     const hasText = (columns: readonly number[]): boolean => readName(columns.map((at) => cells[at] ?? '')) !== '';
     if (hasText(nameColumns)) return { row, cells, hasTitles, source: nameColumns };
     const isNameless = hasLink(row) && cells.length >= titles.length;
@@ -91,7 +95,7 @@ export function readColumns(heading: ListRow, rows: readonly ListRow[]): NamedRo
       row,
       cells,
       hasTitles,
-      source: hasText(identityColumns) || isNameless ? identityColumns : 'all',
+      source: hasText(identityColumns) || isNameless ? identityColumns : fallback,
       lacksName: nameColumns.length > 0,
     };
   });
