@@ -15,6 +15,7 @@ import { RaftStore, RaftStoreError, type RaftStoreOptions } from '../../../src/a
 import { NodeDisk } from '../../../src/adapter/server/disk/node-disk.ts';
 import { Transport } from '../../../src/adapter/server/peers/transport.ts';
 import { eventually } from '../../support/eventually.ts';
+import { fetchAsOwner } from '../../support/fetch-as-owner.ts';
 import { installPackage } from '../../support/installed-package.ts';
 import { reservePorts } from '../../support/free-ports.ts';
 import { isPosix } from '../../support/platform.ts';
@@ -257,7 +258,7 @@ describe('RaftStore', () => {
     await using first = await RaftStore.start({ id: 'n1', ...options, snapshot: { everyEntries: 1, keepEntries: 0 } });
     await using second = await RaftStore.start({ id: 'n2', ...options });
     await first.set('x', '1');
-    await expect.poll(async () => (await fetch(`http://${nodes.n1}/status`)).text()).toContain('"snapshot"');
+    await expect.poll(async () => (await fetchAsOwner(`http://${nodes.n1}/status`)).text()).toContain('"snapshot"');
     const restored = new Promise((resolve) => second.on('restore', resolve));
     await second.join('learner');
     expect(await restored).toBeGreaterThan(0);
@@ -453,13 +454,13 @@ describe('RaftStore', () => {
     const leaders: (string | undefined)[] = [];
     store.on('leader', (leader) => leaders.push(leader));
     const write = vi.spyOn(NodeDisk.prototype, 'write').mockRejectedValue(new Error('The disk is broken.'));
-    const inFlight = await fetch(`${url}/kv/x`, { method: 'PUT', body: '2' }).finally(() => write.mockRestore());
+    const inFlight = await fetchAsOwner(`${url}/kv/x`, { method: 'PUT', body: '2' }).finally(() => write.mockRestore());
     expect({ leader: store.leader, leaders }).toEqual({ leader: undefined, leaders: [undefined] });
     expect(await inFlight.json()).toMatchObject({ status: 504, detail: expect.stringContaining('closed') as string });
-    expect(await (await fetch(`${url}/status`)).json()).toMatchObject({ role: 'follower' });
+    expect(await (await fetchAsOwner(`${url}/status`)).json()).toMatchObject({ role: 'follower' });
     for (const route of ['GET /health', 'GET /ready', 'GET /kv/x', 'PUT /kv/x', 'GET /members', 'POST /snapshot']) {
       const [method = '', path = ''] = route.split(' ');
-      const response = await fetch(url + path, { method });
+      const response = await fetchAsOwner(url + path, { method });
       expect(await response.json(), route).toMatchObject({ status: 503, detail: 'n1 has stopped.' });
     }
   });
@@ -552,7 +553,9 @@ describe('RaftStore', () => {
       ),
     );
     await eventually('n1 is the only member', async () => {
-      const { members } = (await (await fetch(`http://${nodes.n1}/members`)).json()) as { readonly members: unknown[] };
+      const { members } = (await (await fetchAsOwner(`http://${nodes.n1}/members`)).json()) as {
+        readonly members: unknown[];
+      };
       return members.length === 1 ? true : undefined;
     });
     await first.set('x', '2');
@@ -659,7 +662,7 @@ describe('RaftStore', () => {
     await using first = await RaftStore.start({ ...shared, id: 'n1' });
     await first.set('x', '1');
     await using second = await RaftStore.start({ ...shared, id: 'n2' });
-    const lagging = await (await fetch(`http://${nodes.n1}/members`)).text();
+    const lagging = await (await fetchAsOwner(`http://${nodes.n1}/members`)).text();
     const sendRequest = vi.spyOn(HttpClient.prototype, 'send');
     onTestFinished(() => sendRequest.mockRestore());
     sendRequest.mockResolvedValueOnce({ status: 409, headers: {}, body: '{"reason":"nothing-changes"}' });

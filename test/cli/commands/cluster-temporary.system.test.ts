@@ -164,11 +164,15 @@ describe.runIf(isPosix)('whitewater cluster --engine etcd without --data', () =>
   it('keeps the folder of real members only after a put', async ({ skip }) => {
     const etcd = findEtcd();
     if (etcd === undefined) return skip('There is no etcd: install it, or Debian’s package etcd-server.');
-    await (await start(['--engine=etcd', `--etcd=${etcd}`])).command.end();
+    await (await start(['--engine=etcd', `--etcd=${etcd}`], 3)).command.end();
     expect(await readdir(temporary)).toEqual([]);
-    const cluster = await start(['--engine=etcd', `--etcd=${etcd}`]);
+    const cluster = await start(['--engine=etcd', `--etcd=${etcd}`], 3);
     const { endpoints } = await cluster.command.waitForFact('data');
-    await new EtcdClient({ urls: [`http://${String(endpoints)}`] }).run({ type: 'set', key: 'x', value: '5' });
+    await new EtcdClient({
+      urls: String(endpoints)
+        .split(',')
+        .map((one) => `http://${one}`),
+    }).run({ type: 'set', key: 'x', value: '5' });
     await expectKept(cluster);
   });
 });

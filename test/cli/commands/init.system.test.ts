@@ -136,6 +136,18 @@ describe('A cluster from whitewater init with addresses of other machines', () =
     ]);
   });
 
+  it('takes the key of the authority from a variable, which only nodes need', async () => {
+    await initHere();
+    const text = await readFile(join(folder, 'cluster.yml'), 'utf8');
+    const [rest, written = ''] = text.split('  key: |');
+    await writeFile(join(folder, 'cluster.yml'), `${rest}  key: \${CA_KEY}\nmembers: [n1]\n`);
+    expect((await run(['serve', '--id=n1'])).note).toContain('the variable CA_KEY, which is empty or not set');
+    const node = new RunningCommand(['serve', '--id=n1'], { CA_KEY: written.replaceAll(/^ +/gm, '') }, '', folder);
+    onTestFinished(async () => void (await node.end()));
+    await eventually('the node listens', () => node.out.includes('https://') || undefined);
+    expect((await run(['put', 'x', '5', ...config])).code).toBe(0);
+  });
+
   it('has no TLS with --no-tls', async () => {
     const port = await initHere('--no-tls');
     expect((await serve('--id=n1')).out).toContain(`http://127.0.0.1:${port}`);

@@ -8,6 +8,7 @@ import { text as readText } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { NodeDisk } from '../../../src/adapter/server/disk/node-disk.ts';
 import { eventually } from '../../support/eventually.ts';
+import { fetchAsOwner } from '../../support/fetch-as-owner.ts';
 import { listen, reservePorts } from '../../support/free-ports.ts';
 import { isRunning, builtProgram, RunningCommand, runWhitewater, startCluster } from '../run-whitewater.ts';
 import { hasSecondLoopback, isPosix } from '../../support/platform.ts';
@@ -101,7 +102,8 @@ describe('whitewater serve', () => {
     onTestFinished(() => void child.kill('SIGKILL'));
     await full.close();
     const put = async (): Promise<number | undefined> =>
-      (await fetch(`http://127.0.0.1:${port}/kv/x`, { method: 'PUT', body: '1' }).catch(() => undefined))?.status;
+      (await fetchAsOwner(`http://127.0.0.1:${port}/kv/x`, { method: 'PUT', body: '1' }).catch(() => undefined))
+        ?.status;
     expect(await eventually('the node answers or ends', async () => child.exitCode ?? (await put()))).toBe(204);
     // It must not write to its folder while that is deleted.
     child.kill('SIGKILL');
@@ -136,7 +138,7 @@ describe('whitewater serve', () => {
     await expect.poll(async () => (await fetch(`${url}/ready`)).status).toBe(200);
     execFileSync('mkfifo', [pipe]);
     await eventually('it warns of its disk', async () => {
-      await fetch(`${url}/kv/x`, { method: 'PUT', body: '1' });
+      await fetchAsOwner(`${url}/kv/x`, { method: 'PUT', body: '1' });
       return command.note.includes('for a write to its disk') || undefined;
     });
     expect(await (await fetch(`${url}/ready`)).json()).toMatchObject({
@@ -238,7 +240,7 @@ describe('whitewater serve', () => {
     );
     let acknowledged = 0;
     for (let status = 204; status === 204; acknowledged += Number(status === 204)) {
-      status = await fetch(`${url}/kv/k${acknowledged}`, { method: 'PUT', body: 'x'.repeat(10_000) }).then(
+      status = await fetchAsOwner(`${url}/kv/k${acknowledged}`, { method: 'PUT', body: 'x'.repeat(10_000) }).then(
         (answer) => answer.status,
         () => 0,
       );
@@ -250,7 +252,8 @@ describe('whitewater serve', () => {
     const again = spawn(process.execPath, [builtProgram, 'serve', '--config', path, '--id', 'n1']);
     const values = await eventually('the node leads again', () =>
       fetch(`${url}/ready`).then(
-        async ({ ok }) => (ok ? (await (await fetch(`${url}/kv/k${acknowledged - 1}`)).text()).length : undefined),
+        async ({ ok }) =>
+          ok ? (await (await fetchAsOwner(`${url}/kv/k${acknowledged - 1}`)).text()).length : undefined,
         () => undefined,
       ),
     );

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { findEtcd } from '../../../scripts/programs/etcd.mjs';
 import { describeLeaderChange } from '../../../src/core/timeline/describe/describe.ts';
 import { startCluster } from '../../cli/run-whitewater.ts';
-import { runCommand, waitForAllParts } from '../support/playground.ts';
+import { getEvents, runCommand, waitForScripting, waitForAllParts } from '../support/playground.ts';
 import { openCalmPage, waitForStatus } from './calm-page.ts';
 
 const etcd = findEtcd();
@@ -45,6 +45,9 @@ describe('A cluster of etcd', () => {
       await waitForStatus(page, 'the old leader has caught up', ({ nodes: all }) =>
         all.every(({ status, store }) => status === 'up' && store['x'] === '6'),
       );
+      await page.reload();
+      await waitForScripting(page);
+      await expect.poll(async () => JSON.stringify(await getEvents(page))).toMatch(/request-submitted[^}]*"value":"5"/);
       expect(pageErrors).toEqual([]);
     } finally {
       await command.end();

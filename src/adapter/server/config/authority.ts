@@ -14,7 +14,7 @@ const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 const VALIDITY = { notBefore: new Date('2000-01-01T00:00:00Z'), notAfter: new Date('9999-12-31T23:59:59Z') };
 
 /** Creates the certificate authority of a new cluster. */
-export async function createAuthority(): Promise<Authority> {
+export async function createAuthority(): Promise<Required<Authority>> {
   const keys = await createKeys();
   const cert = await x509.X509CertificateGenerator.createSelfSigned({
     ...VALIDITY,
@@ -32,7 +32,11 @@ export async function createAuthority(): Promise<Authority> {
 }
 
 /** Returns a certificate for a node at those hosts, followed by its new key, as PEM. */
-export async function issueCertificate(authority: Authority, node: string, hosts: readonly string[]): Promise<string> {
+export async function issueCertificate(
+  authority: Required<Authority>,
+  node: string,
+  hosts: readonly string[],
+): Promise<string> {
   const keys = await createKeys();
   const issuer = new x509.X509Certificate(new X509Certificate(authority.cert).raw);
   const issuerKey = createPrivateKey(authority.key).export({ type: 'pkcs8', format: 'der' });

@@ -41,7 +41,8 @@ export interface TlsFiles {
 /** The certificate and the key of a certificate authority, as PEM. */
 export interface Authority {
   readonly cert: string;
-  readonly key: string;
+  /** Only a node that issues its certificate needs it. */
+  readonly key?: string;
 }
 
 export interface ServerLimits {
@@ -204,7 +205,7 @@ export const clusterSchema = v.strictObject(
     token: v.exactOptional(token),
     peerSecret: v.exactOptional(token),
     tls: v.exactOptional(v.strictObject({ cert: text, key: text, ca: text }, object)),
-    authority: v.exactOptional(v.strictObject({ cert: pem, key: pem }, object)),
+    authority: v.exactOptional(v.strictObject({ cert: pem, key: v.exactOptional(pem) }, object)),
     origins: v.exactOptional(v.array(text, 'must be a list')),
     limits: v.exactOptional(limits),
     faults: v.exactOptional(v.boolean('must be true or false')),

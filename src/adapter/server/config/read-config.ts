@@ -180,8 +180,10 @@ function findAuthorityErrors({ authority, tls }: ClusterConfig): readonly FieldE
       { keys: ['authority'], isKey: true, message: 'authority and tls both give certificates, so delete one of them.' },
     ];
   }
-  const ofCert = checkCertificates(authority.cert);
-  const [field, problem] = ofCert === undefined ? ['key', checkKey(authority, 'authority.cert')] : ['cert', ofCert];
+  const { cert, key } = authority;
+  const ofCert = checkCertificates(cert);
+  const ofKey = key === undefined ? undefined : checkKey({ cert, key }, 'authority.cert');
+  const [field, problem] = ofCert === undefined ? ['key', ofKey] : ['cert', ofCert];
   return problem === undefined ? [] : [{ keys: ['authority', field], message: `authority.${field} ${problem}.` }];
 }
 
@@ -274,7 +276,8 @@ function applyEnvironment(
   });
   const parsed = v.safeParse(overridesSchema, overrides, { abortEarly: true });
   if (!parsed.success) return { error: `Invalid environment variable: ${describeSchemaError(parsed.issues, 'it')}` };
-  return { file: { ...file, ...parsed.output } };
+  const { authority: _, ...withoutAuthority } = file;
+  return { file: { ...(parsed.output.tls === undefined ? file : withoutAuthority), ...parsed.output } };
 }
 
 function withoutUndefined(values: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {

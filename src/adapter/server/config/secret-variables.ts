@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { isRecord } from '../../../core/base/guards.ts';
 import type { FieldError } from '../../../core/yaml/field-errors.ts';
 import { clusterSchema } from './cluster-config.ts';
 import { MAX_TEXT_LENGTH, MIN_TOKEN_LENGTH } from './limits.ts';
@@ -34,6 +35,16 @@ export function expandSecrets(written: Readonly<Record<string, unknown>>, enviro
     const read = readVariable(name, environment);
     if ('secret' in read) fields.set(field, read.secret);
     else errors.push({ keys: [field], message: `${field} ${read.problem}.` });
+  }
+  const { authority } = written;
+  const name = isRecord(authority) ? VARIABLE.exec(String(authority['key']))?.[1] : undefined;
+  if (isRecord(authority) && name !== undefined) {
+    const { key: _, ...rest } = authority;
+    const key = environment[name] ?? '';
+    variables['authority'] = name;
+    fields.set('authority', key === '' ? rest : { ...rest, key });
+    const message = `authority.key comes from the variable ${name}, which is empty or not set.`;
+    if (key === '') errors.push({ keys: ['authority', 'key'], message });
   }
   return { fields: Object.fromEntries(fields), variables, errors };
 }

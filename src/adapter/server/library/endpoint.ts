@@ -48,6 +48,7 @@ export class Endpoint {
     const response = await this.#send(path, timeoutMs, tlsProblem);
     const { status, body } = response;
     // A node that has just started can have saved its token meanwhile.
+    if (status === 401) this.#followLocalNode();
     if (status === 401 && hasToken === this.#http.hasToken) {
       const tokenFile = this.#http.fieldOf(response, 'tokenFile');
       const clause = hasToken ? 'refuses the token' : 'needs a token, or a certificate that it trusts';

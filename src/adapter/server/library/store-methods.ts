@@ -144,7 +144,8 @@ export abstract class StoreMethods {
   #write(operation: Operation): Promise<RequestOutcome> {
     const writes = this.#writes;
     // `execute` checks the limits too, but knows no held writes.
-    const reason = writes.count > 0 || writes.isBusy(operation.key) ? this.findOverload(operation, writes) : undefined;
+    const reason =
+      writes.characters > 0 || writes.isBusy(operation.key) ? this.findOverload(operation, writes) : undefined;
     return reason === undefined ? writes.submit(operation) : Promise.resolve({ type: 'failed', reason });
   }
 }

@@ -1,4 +1,5 @@
 import { TransientMap } from '../../../core/base/transient-map.ts';
+import { classifyOperation, type RequestSize } from '../../../core/driver/admission/request-windows.ts';
 import type { RequestOutcome } from '../../../core/kv/client-message.ts';
 import type { Operation } from '../../../core/kv/command.ts';
 import type { HeldWrites } from '../node/async-client.ts';
@@ -31,8 +32,8 @@ interface KeyQueue {
  * need no timers, because the write in progress has the earliest deadline.
  */
 export class WriteOrder implements HeldWrites {
-  count = 0;
   characters = 0;
+  readonly #counts: Record<RequestSize, number> = { tiny: 0, medium: 0, long: 0, 'long-result': 0 };
   readonly #execute: Execute;
   /** By the key of each write in progress. */
   readonly #queues = new TransientMap<string, KeyQueue>();
@@ -40,6 +41,10 @@ export class WriteOrder implements HeldWrites {
 
   constructor(execute: Execute) {
     this.#execute = execute;
+  }
+
+  countLike(operation: Operation): number {
+    return this.#counts[sizeOf(operation)];
   }
 
   /** Returns true if a write to that key would wait. */
@@ -59,7 +64,7 @@ export class WriteOrder implements HeldWrites {
       if (queue.first === undefined || queue.last === undefined) queue.first = held;
       else queue.last.next = held;
       queue.last = held;
-      this.count += 1;
+      this.#counts[sizeOf(operation)] += 1;
       this.characters += countOperationCharacters(operation);
     });
   }
@@ -88,8 +93,13 @@ export class WriteOrder implements HeldWrites {
     const nowMs = performance.now();
     if (hasSucceeded) queue.succeededMs = nowMs;
     queue.first = held.next;
-    this.count -= 1;
+    this.#counts[sizeOf(held.operation)] -= 1;
     this.characters -= countOperationCharacters(held.operation);
     held.resolve(this.#start(queue, held.operation, nowMs - Math.max(held.calledMs, queue.succeededMs)));
   }
+}
+
+/** The stored value is left out, because it changes while a write waits. */
+function sizeOf(operation: Operation): RequestSize {
+  return classifyOperation(operation, () => 0);
 }

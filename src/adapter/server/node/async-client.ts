@@ -75,8 +75,9 @@ interface AsyncClientOptions extends Omit<RealTimeClerkOptions, 'nowUs' | 'onEve
 
 /** The writes that wait outside an {@link AsyncClient} for an earlier write to their key. */
 export interface HeldWrites {
-  readonly count: number;
   readonly characters: number;
+  /** How many of them have the size of that write. */
+  countLike(operation: Operation): number;
 }
 
 /** A clerk in real time whose requests are promises. */
@@ -145,7 +146,7 @@ export class AsyncClient {
   /** Says why there is no room for a further write, if the held ones count too. */
   findOverload(operation: Operation, held: HeldWrites): string | undefined {
     if (this.#hasTooMuchData(countOperationCharacters(operation), held.characters)) return TOO_MUCH_DATA;
-    const count = this.#clerks[this.#classify(operation)].pendingCount + held.count;
+    const count = this.#clerks[this.#classify(operation)].pendingCount + held.countLike(operation);
     return count < this.#maxPending
       ? undefined
       : `Too many requests at once: ${count} writes wait, which is the limit.`;

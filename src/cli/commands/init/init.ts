@@ -108,7 +108,7 @@ faults: ${hasFaults}
 `;
 }
 
-function formatAuthority({ cert, key }: Authority): string {
+function formatAuthority({ cert, key }: Required<Authority>): string {
   const indent = (pem: string): string => pem.replaceAll(/^(?=.)/gm, '    ');
   return `# TLS: each node issues its own certificate from this authority.
 # Never install it in a browser or a system, because every node has its key.

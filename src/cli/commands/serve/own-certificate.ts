@@ -24,8 +24,10 @@ export async function prepareCertificate(config: ClusterConfig, authority: Autho
   const hosts = config.nodes.get(id)?.addresses.map(({ host }) => host) ?? [];
   const kept = await readTlsFiles(files, id);
   if ('tls' in kept && isValidFor(new X509Certificate(kept.tls.cert), authority, hosts)) return files;
+  const { cert, key } = authority;
+  if (key === undefined) throw new Error('The configuration has no authority.key.');
   const { issueCertificate } = await import('../../../adapter/server/config/authority.ts');
-  await replaceSharedFile(own, await issueCertificate(authority, id, [...new Set([...hosts, ...LOOPBACK_HOSTS])]));
+  await replaceSharedFile(own, await issueCertificate({ cert, key }, id, [...new Set([...hosts, ...LOOPBACK_HOSTS])]));
   return files;
 }
 

@@ -85,12 +85,13 @@ it('without a success, each write ends at the deadline of its own call', async (
   expect(later).toEqual(['c unknown']);
 });
 
-it('writes that wait for their key count towards the limit', async () => {
+it('writes that wait for their key count towards the limit of their kind', async () => {
   const store = new Store();
   for (const value of ['a', 'b', 'c', 'd', 'e']) follow({ value: store.set('k', value) });
   await expect(store.set('k', 'f')).rejects.toThrow('Too many requests at once: 5 writes wait');
   await expect(store.set('other', 'f')).rejects.toMatchObject({ outcome: 'not-executed' });
+  follow({ ofAnotherKind: store.append('list', 'h') });
   await store.answer(0);
   follow({ g: store.set('other', 'g') });
-  expect(store.values).toEqual(['a', 'b', 'g']);
+  expect(store.values).toEqual(['a', 'h', 'b', 'g']);
 });

@@ -17,7 +17,7 @@ function listAdvice(scheme: string, heard: string, seconds: number): readonly st
 
 it('names the addresses of the nodes that the page has never reached, once a peer keeps hearing one', () => {
   expect(listAdvice('wss', 'n2', 9)).toEqual([
-    'n2 runs, but this page cannot reach it. Open https://10.0.0.2:4101 and https://10.0.0.3:4101, accept their certificates, and return here.',
+    'n2 runs, but this page cannot reach it. If the nodes use TLS, open https://10.0.0.2:4101 and https://10.0.0.3:4101, accept each certificate, and return here.',
   ]);
 });
 

@@ -24,13 +24,12 @@ export class CertificateAdvice {
     const nodes = [...this.#connections.byNode.keys()].filter((id) => this.#findAddress(id) !== undefined);
     for (const id of nodes) this.#advised.add(id);
     const addresses = listed(nodes.flatMap((id) => this.#findAddress(id) ?? []));
-    const certificates = nodes.length === 1 ? 'its certificate' : 'their certificates';
-    this.#tell(
-      `${node} runs, but this page cannot reach it. Open ${addresses}, accept ${certificates}, and return here.`,
-    );
+    // A page behind a proxy has TLS, although its nodes may have none.
+    const advice = `If the nodes use TLS, open ${addresses}, accept each certificate, and return here.`;
+    this.#tell(`${node} runs, but this page cannot reach it. ${advice}`);
   }
 
-  /** Undefined unless the node has TLS and has never answered this page. */
+  /** Undefined unless the page dials the node with TLS, and the node has never answered this page. */
   #findAddress(node: NodeId): string | undefined {
     const connection = this.#connections.get(node);
     if (connection === undefined || connection.isAttached || connection.clock.aheadUs !== undefined) return undefined;
