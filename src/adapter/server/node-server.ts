@@ -175,10 +175,10 @@ export class NodeServer {
       await this.api.drain(`${this.node.id} is stopping.`, MAX_DRAIN_MS);
       await this.node.close();
     } finally {
-      this.#clientSockets.close();
-      this.#attachServer.close();
       // Before the port is free, because another user could take it.
       await this.#localTokens?.clear();
+      this.#clientSockets.close();
+      this.#attachServer.close();
       await this.api.close();
     }
   }

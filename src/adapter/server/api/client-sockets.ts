@@ -53,7 +53,9 @@ export class ClientSockets {
     );
   };
 
+  /** Also refuses later sockets, which would keep the port from closing. */
   close(): void {
+    this.#server.close();
     for (const socket of this.#server.clients) socket.terminate();
   }
 
