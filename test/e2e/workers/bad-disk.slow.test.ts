@@ -91,7 +91,7 @@ function failAtThirdWrite(event: 'complete' | 'abort'): string {
           if (type === '${event}') setTimeout(() => { throw new Error('boom'); });
         });
       }
-      if ('${event}' === 'abort') made.commit = () => made.abort();
+      if ('${event}' === 'abort') queueMicrotask(() => made.abort());
       return made;
     };
   }`;
