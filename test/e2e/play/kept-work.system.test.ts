@@ -177,6 +177,7 @@ it('a write that is typed on a focused node harms no node, and Ctrl-Z says what 
   await page.locator('.stage [data-node=n2][data-status=paused]').waitFor();
   expect(await page.locator('.notice', { hasText: 'Undone' }).count()).toBe(0);
   await page.locator('.stage [data-node=n2][data-status=paused]:focus').press('ArrowRight');
+  await waitForStatus(page, 'n3 has an entry for a snapshot', ({ nodes }) => (nodes[2]?.lastApplied ?? 0) > 0);
   await page.locator('.stage [data-node=n3]:focus').press('Enter');
   await page.getByRole('button', { name: 'More actions' }).press('Enter');
   await page.locator('[role=menu]:focus-within').waitFor();
