@@ -88,11 +88,7 @@ export function StageDrawing({ layout, zoom, mode, map, onArrange }: StageDrawin
     actions.select(target);
     setMenu({ target, at: { x: left + place.x * zoom + 16, y: top + place.y * zoom + 16 } });
   };
-  const keys = useNodeKeys(setTabStop, (node) => {
-    chooseNode(node);
-    // A toolbar takes the focus when it opens, but a click can have opened it already.
-    if (node === selected) area.current?.parentElement?.querySelector<HTMLElement>('.node-toolbar button')?.focus();
-  });
+  const keys = useNodeKeys(setTabStop, chooseNode);
   const closeMenu = (): void => {
     setMenu(undefined);
     // The highlight marks the target of the menu.

@@ -17,8 +17,13 @@ export function useNodeKeys(setTabStop: (node: NodeId) => void, onEnter: (node: 
     if (next !== undefined) {
       setTabStop(next);
       focusNode(event.currentTarget, next);
-    } else if (event.key === 'Enter') onEnter(node);
-    else return;
+    } else if (event.key === 'Enter') {
+      const { selection } = store.getState();
+      onEnter(node);
+      // A toolbar takes the focus when it opens, but a click can have opened it already.
+      const isOpen = selection?.type === 'node' && selection.node === node;
+      if (isOpen) event.currentTarget.parentElement?.querySelector<HTMLElement>('.node-toolbar button')?.focus();
+    } else return;
     event.preventDefault();
   };
 }
