@@ -249,8 +249,8 @@ describe('Add', () => {
 describe('Reconnect', () => {
   it.each([
     ['leaves another node isolated', ['isolate 3', 'isolate 4'], 'n1 n2 n3 n5 | n4'],
-    ['leaves a partition', [SPLIT, 'isolate 3'], 'n1 n2 n3 n5 | n4'],
-    ['counts only running nodes', [SPLIT, 'isolate 3', 'kill 1 2 5'], 'n1 n2 n5 | n3 n4'],
+    ['returns to its own side of a partition', [SPLIT, 'isolate 3'], 'n1 n2 n5 | n3 n4'],
+    ['counts only running nodes on a tie', ['split 1 2 | 3 | 4 5', 'kill 1'], 'n1 n2 | n3 n4 n5'],
     ['prefers more nodes to the leader', ['split 2 | 3 | 1 4 5'], 'n1 n3 n4 n5 | n2'],
     ['chooses the side of the leader on a tie', ['split 1 4 | 3 | 2 5'], 'n1 n4 | n2 n3 n5'],
     ['chooses the first side on a tie without a leader', ['split 4 5 | 3 | 1 2', 'restart 2'], 'n1 n2 n3 | n4 n5'],
