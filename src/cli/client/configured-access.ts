@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { formatHostPort } from '../../adapter/server/config/addresses.ts';
 import { readConfigFile } from '../../adapter/server/config/read-config.ts';
 
-/** What a client takes from cluster.yml. It never uses the peer secret, the key of the authority or the certificate of a node. */
+/** The settings of cluster.yml that a client needs. It never uses the peer secret, the key of the authority or the certificate of a node. */
 export interface ConfiguredAccess {
   readonly urls: readonly string[];
   readonly token: string | undefined;

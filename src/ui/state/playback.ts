@@ -88,7 +88,7 @@ export function createPlayback(
   let request = 0;
   /** The last older stretch, until the person returns to the live end. */
   let older: { readonly liveTimeline: Timeline; readonly events: OlderEvents } | undefined;
-  /** What the person was told about such a stretch. */
+  /** The last notice about such a stretch, so that it is not repeated. */
   let remarked: string | undefined;
 
   const change = (changes: Partial<Playground>): void => {

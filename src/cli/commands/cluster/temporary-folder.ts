@@ -10,7 +10,7 @@ import type { Terminal } from '../../terminal/terminal.ts';
 /** Follows the path in the line that names the folder at the start. */
 export const TEMPORARY_REMARK = ' (kept only if a client writes)';
 
-/** What differs between the engines of `whitewater cluster`. */
+/** The files and options of one engine of `whitewater cluster`. */
 export interface EngineFiles {
   /** The start of the folder's name. */
   readonly prefix: string;

@@ -24,7 +24,7 @@ export interface FoundMoment {
   readonly timeline: Timeline;
   /** Undefined if it was stopped. */
   readonly cursor: number | undefined;
-  /** What the timeline lacks there. */
+  /** A notice about the events that are missing there. */
   readonly remark?: string;
 }
 
