@@ -18,6 +18,7 @@ import type { Playground } from '../../state/store.ts';
 import { wasOverwritten } from '../../../play/cluster-state/request.ts';
 import { errorMessage } from '../../../core/base/errors.ts';
 import { describeMiss } from '../../../play/control/commands/lookalikes.ts';
+import { remembered } from './use-line-editing.ts';
 
 /** The answer to a typed line. */
 export interface Answer {
@@ -52,6 +53,14 @@ export function useCommands(onRun: (command: Command) => void, hasCaption: boole
   const latest = useRef(0);
   /** Settles when all pasted lines have run. Undefined while none run. */
   const pasting = useRef<Promise<void>>(undefined);
+  /** The names of the latest writes and reads of this box. */
+  const typedOperations = useRef<readonly string[]>([]);
+  const noteRun = (command: Command): void => {
+    if (command.type === 'operation') {
+      typedOperations.current = remembered(typedOperations.current, nameOf(command.operation));
+    }
+    onRun(command);
+  };
   // The answer is about the previous run.
   useEffect(() => control.subscribe(({ type }) => type === 'started' && setAnswer(undefined)), [control]);
   useEffect(() => {
@@ -63,7 +72,8 @@ export function useCommands(onRun: (command: Command) => void, hasCaption: boole
       // A real cluster can report the command's own action after the answer.
       const isOvertaken = lastAction(now) !== known && now.clock.real === undefined && answer.tone === 'info';
       const isRequest = answer.command?.type === 'operation';
-      if ((isOvertaken && !isRequest) || isOutdated(answer, now, before)) setAnswer(undefined);
+      const isReplaced = isOvertaken || showsNewerRequest(answer, typedOperations.current, now, before);
+      if ((isReplaced && !isRequest) || isOutdated(answer, now, before)) setAnswer(undefined);
     });
   }, [store, answer]);
 
@@ -112,7 +122,7 @@ export function useCommands(onRun: (command: Command) => void, hasCaption: boole
           );
         },
         run(command) {
-          onRun(command);
+          noteRun(command);
           return runOnPage(store.getState(), actions, command);
         },
       });
@@ -150,7 +160,7 @@ export function useCommands(onRun: (command: Command) => void, hasCaption: boole
       describeDeviceInText(line, parsed.command, devices);
     if (note !== undefined) actions.notify('info', note);
     const hint = describeMiss(line, parsed.command, view);
-    onRun(parsed.command);
+    noteRun(parsed.command);
     run(parsed.command, (next) => {
       // Without a stage, nothing else shows that an action was done.
       const text =
@@ -173,12 +183,18 @@ function findPendingId({ requests }: Playground['view']): string | undefined {
   return request?.outcome === undefined ? request?.requestId : undefined;
 }
 
-/** Returns true if this change of the playground makes the answer untrue, or brings something newer to show. */
-function isOutdated({ command, lastRequestId }: Answer, now: Playground, before: Playground): boolean {
+/** Returns true if a request appears that was sent after the answer. `typed` has the names of the box's own operations. */
+function showsNewerRequest(answer: Answer, typed: readonly string[], now: Playground, before: Playground): boolean {
+  const request = now.view.requests.last();
+  if (request?.requestId === before.view.requests.last()?.requestId) return false;
+  // A real cluster's requests reach the screen late. A later line would have removed the answer, so this one is of an earlier line.
+  if (request !== undefined && now.clock.real !== undefined && typed.includes(nameOf(request.operation))) return false;
+  return request?.requestId !== answer.lastRequestId;
+}
+
+/** Returns true if this change of the playground makes the answer untrue. */
+function isOutdated({ command }: Answer, now: Playground, before: Playground): boolean {
   if (now.cursor !== undefined && before.cursor === undefined) return true;
-  const newest = now.view.requests.last();
-  const isNewRequest = newest?.requestId !== before.view.requests.last()?.requestId;
-  if (isNewRequest && newest?.requestId !== lastRequestId && command?.type !== 'operation') return true;
   const isPlaying = ({ playback, clock }: Playground): boolean => playback?.isPlaying ?? clock.playing;
   switch (command?.type) {
     case 'action': {

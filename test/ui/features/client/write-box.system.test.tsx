@@ -6,6 +6,7 @@ import { suggestStarters } from '../../../../src/ui/features/client/suggestions.
 import type { TestScreen } from '../../screen.tsx';
 import { drawForTest, leaderIn, texts, withKey } from '../../with-key.ts';
 import { act } from '../../act.ts';
+import { drawAttached } from '../../attached-screen.ts';
 
 const field = ({ root }: TestScreen): HTMLInputElement | null => root.querySelector('.command-line input');
 const lines = ({ root }: TestScreen) => texts(root.querySelectorAll('.latest-lines .request'));
@@ -194,6 +195,37 @@ describe('the lines below the box', () => {
     }
     await act(async () => drawn.playground.store.setState({ maximized: 'client' }));
     expect(drawn.text('.requests')).toContain('x=5 is safe');
+  });
+});
+
+describe('the box of a real cluster, whose requests reach the screen late,', () => {
+  test.each([
+    ['kil 3', 'Did you mean kill'],
+    ['revive 1', 'n1 '],
+    ['speed 1', 'real time'],
+  ])('keeps the answer to "%s" when an earlier write appears, until a later one', async (line, answer) => {
+    const { control, screen, frame, until } = await drawAttached(<WriteBox />);
+    await frame();
+    await enter(screen, 'x=5');
+    await enter(screen, line);
+    await screen.until(() => screen.root.querySelector('.said svg'));
+    expect(lines(screen)).toEqual([]);
+    await until(() => screen.playground.store.getState().view.requests.last());
+    expect(screen.text('.said')).toContain(answer);
+    await act(() => control.set('y', '6'));
+    await until(() => lines(screen).find((one) => one?.startsWith('y=6')));
+    expect(screen.text('.said')).toBe('');
+  });
+
+  test('keeps saying where pasted lines stopped', async () => {
+    const { screen, frame, until } = await drawAttached(<WriteBox />);
+    await frame();
+    const clipboardData = new DataTransfer();
+    clipboardData.setData('text/plain', 'x=5\ny=6\nkil 3');
+    field(screen)?.dispatchEvent(new ClipboardEvent('paste', { clipboardData, bubbles: true }));
+    await screen.until(() => screen.text('.said.problem'));
+    await until(() => screen.playground.store.getState().view.requests.get(1));
+    expect(screen.text('.said.problem')).toContain('Stopped at line 3');
   });
 });
 
