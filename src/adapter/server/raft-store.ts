@@ -193,6 +193,11 @@ export class RaftStore extends StoreMethods {
 
   /** Starts a node. Resolves when it listens, which can be before a leader exists. Rejects with a {@link RaftStoreError}, like all methods below. */
   static async start(options: RaftStoreOptions): Promise<RaftStore> {
+    // npm only warns of `engines`. An older version would load the package, and then mishandle requests that offer HTTP/2.
+    if (Number.parseInt(process.versions.node, 10) < 26) {
+      const message = `Whitewater needs Node.js 26 or newer; this is ${process.versions.node}.`;
+      throw new RaftStoreError('WHITEWATER_START_FAILED', message);
+    }
     const config = readOptions(options);
     const { id } = options;
     if (!config.nodes.has(id)) {

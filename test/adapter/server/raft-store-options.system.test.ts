@@ -1,4 +1,4 @@
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -18,4 +18,22 @@ it('RaftStore refuses a write with a condition or an expiry, and ignores other e
   await expect(untyped.append('k', 'new', { prevExist: false })).rejects.toMatchObject(refusal);
   await expect(untyped.cas('k', 'old', 'new', { lease: 1 })).rejects.toMatchObject(refusal);
   expect(await store.get('k')).toBe('old');
+});
+
+it('RaftStore does not start on an older Node.js, and writes nothing', async () => {
+  const folder = await mkdtemp(join(tmpdir(), 'whitewater-options-'));
+  const nodes = { n1: `127.0.0.1:${await reservePorts(1)}` };
+  const { node } = process.versions;
+  Object.defineProperty(process.versions, 'node', { value: '24.9.0' });
+  const starting = RaftStore.start({ id: 'n1', nodes, folder });
+  Object.defineProperty(process.versions, 'node', { value: node });
+  onTestFinished(async () => {
+    await (await starting.catch(() => undefined))?.close();
+    await rm(folder, { recursive: true });
+  });
+  await expect(starting.then(() => 'started')).rejects.toMatchObject({
+    code: 'WHITEWATER_START_FAILED',
+    message: 'Whitewater needs Node.js 26 or newer; this is 24.9.0.',
+  });
+  expect(await readdir(folder)).toEqual([]);
 });

@@ -11,7 +11,7 @@ export type RaftStoreOutcome =
 export type RaftStoreErrorCode =
   /** An option of {@link RaftStore.start} or {@link RaftClient.connect} is invalid. */
   | 'WHITEWATER_INVALID_OPTION'
-  /** The data folder or an address of the node cannot be used. */
+  /** The data folder or an address of the node cannot be used, or Node.js is too old. */
   | 'WHITEWATER_START_FAILED'
   /** An argument is invalid, or a key or value is too long. */
   | 'WHITEWATER_INVALID_ARGUMENT'
