@@ -20,7 +20,7 @@ import { ProcessCommands } from './process-commands.ts';
 const MALLOC_SETTINGS = { MALLOC_ARENA_MAX: '1', MALLOC_MMAP_THRESHOLD_: '131072' };
 
 /**
- * Nodes on one machine share its memory and its processors. So the young generation has half of its default size in megabytes, because the
+ * Nodes on one machine share its memory and its processors. So the young generation has a quarter of its default size, because the
  * objects of most requests are short-lived anyway. Each node collects its garbage in one thread, which takes less processor time than several.
  */
 export const NODE_RUNTIME_OPTIONS: readonly string[] = ['--max-semi-space-size=8', '--single-threaded-gc'];

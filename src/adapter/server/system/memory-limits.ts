@@ -3,8 +3,8 @@ import type { RunConfig } from '../../../core/run/run.ts';
 import { byteCount } from '../../../core/base/text.ts';
 import { computeMaxPendingAppends, MAX_QUOTA_BYTES, STORE_SHARE } from '../../../core/driver/real-node-config.ts';
 
-/** The limit of the heap includes its young generation of 48 MiB, and the program needs 32 MiB. */
-const RESERVED_HEAP_BYTES = 80 * 1_048_576;
+/** The limit of the heap includes its young generation of up to 96 MiB, and the program needs 32 MiB. */
+const RESERVED_HEAP_BYTES = 128 * 1_048_576;
 const MIN_HEAP_BYTES = 8 * 1_048_576;
 
 /** The memory of a process beside its data: the program, LevelDB and the buffers of sockets. */
