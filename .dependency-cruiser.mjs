@@ -188,17 +188,7 @@ const folders = {
   },
   'src/exam/node': {
     folders: ['src/exam/core', 'src/adapter/server', 'src/adapter/protocol', ...simulator],
-    packages: [
-      '@types/cross-spawn',
-      '@types/node',
-      '@types/which',
-      '@types/ws',
-      'cross-spawn',
-      'valibot',
-      'which',
-      'ws',
-      'yaml',
-    ],
+    packages: ['@types/node', '@types/which', '@types/ws', 'cross-spawn', 'valibot', 'which', 'ws', 'yaml'],
     needsNodeJs: true,
   },
   'src/adapter/supervisor': { folders: server, packages: ['@types/node', 'valibot', 'yaml'], needsNodeJs: true },

@@ -1,4 +1,4 @@
-import data from '@mdn/browser-compat-data/forLegacyNode';
+import data from '@mdn/browser-compat-data' with { type: 'json' };
 import { oldest } from './oldest.mjs';
 
 /** @typedef {import('@mdn/browser-compat-data').Identifier} Feature */

@@ -1,14 +1,11 @@
 #!/usr/bin/env bash
-# Node.js 20.2 (libuv 1.44) accepts all waiting connections in one turn of its event loop. Node.js 20.3 (libuv 1.45) accepts only one.
+# Node.js accepts only one waiting connection in each turn of its event loop.
 # If busy clients make each turn take 25 ms, a server then accepts 40 connections a second, and a health check waits behind the others.
-# So a node holds the requests of its clients for a moment while connections pile up (AcceptPriority).
+# So a node holds the requests of its clients for a moment while connections pile up (RequestScheduler).
 set -euo pipefail
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 cd "$folder"
-echo '{"private":true}' > package.json
-platform="node-$(node -p 'process.platform + "-" + process.arch')"
-npm install --silent --no-audit --no-fund --ignore-scripts "before@npm:$platform@20.2.0" "after@npm:$platform@20.3.0"
 cat > try.js <<'JS'
 const { execFileSync } = require('node:child_process');
 const { createServer } = require('node:net');
@@ -19,7 +16,7 @@ const server = createServer(() => {
   if (accepted > 1) return;
   setImmediate(() => {
     console.log(`Node.js ${process.version}, libuv ${process.versions.uv}: the first turn accepts ${accepted} of 50 connections`);
-    process.exit(accepted === Number(process.argv[2]) ? 0 : 1);
+    process.exit(accepted === 1 ? 0 : 1);
   });
 });
 server.listen(0, '127.0.0.1', () => {
@@ -28,7 +25,7 @@ server.listen(0, '127.0.0.1', () => {
   execFileSync(process.execPath, ['-e', connect]);
 });
 JS
-if node_modules/before/bin/node try.js 50 && node_modules/after/bin/node try.js 1; then
+if node try.js; then
   echo 'As described above.'
 else
   echo 'The behaviour has changed.'

@@ -10,7 +10,7 @@ export function storedBytes(text: string): number {
   return bytes === text.length ? bytes : Math.max(bytes, 2 * text.length);
 }
 
-/** V8 keeps texts in pages of this size, and never splits one. So a text of 130 KB takes a whole page. */
+/** V8 keeps texts in pages of this size, and never splits one. So long texts can leave much of a page unused. */
 const PAGE_BYTES = 262_144;
 const USABLE_PAGE_BYTES = 256_000;
 

@@ -26,9 +26,7 @@ const interpreters: Readonly<Record<string, string>> = {
 function describeSpawnError(file: string, error: unknown, usage: string): string {
   const code = codeOf(error);
   const isMissing = code === 'ENOENT' || code === 'ENOTDIR';
-  // Older versions of Node.js have no name for Windows' EFTYPE.
-  const isNoProgram =
-    code === 'UNKNOWN' ? extname(file) in interpreters : ['EACCES', 'ENOEXEC', 'EFTYPE'].includes(code ?? '');
+  const isNoProgram = code === 'EACCES' || code === 'ENOEXEC' || code === 'EFTYPE';
   if (!isMissing && !isNoProgram) return errorMessage(error);
   if (!existsSync(file) && interpreters[extname(file)] === undefined) {
     return isMissing ? `there is no command ${file}` : errorMessage(error);

@@ -43,9 +43,9 @@ describe('On a simulated Windows, the exam', () => {
     expect(system.spawnBatch).toHaveBeenCalledWith(resolve('npm.CMD'), ['start']);
   });
 
-  it.each(['EFTYPE', 'UNKNOWN'])('suggests the interpreter of a script after %s, and does not open it', (code) => {
+  it('suggests the interpreter of a script that Windows cannot start, and does not open it', () => {
     new ProcessHost(['raft.py']).start('n1', listener);
-    child.emit('error', Object.assign(new Error(code), { code }));
+    child.emit('error', Object.assign(new Error('EFTYPE'), { code: 'EFTYPE' }));
     expect(listener.onEnd).toHaveBeenCalledWith(expect.stringContaining('-- python raft.py"'));
     expect(system.spawnBatch).not.toHaveBeenCalled();
   });

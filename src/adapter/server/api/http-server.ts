@@ -33,6 +33,7 @@ export interface HttpOptions {
   readonly upgrades: Readonly<Record<string, UpgradeHandler>>;
 }
 
+/** A distribution can link Node.js to its own, older OpenSSL, which refuses a list with an unknown group. */
 const hasPostQuantumGroup = process.versions.openssl.localeCompare('3.5', 'en', { numeric: true }) >= 0;
 
 export const tlsProtocol = {
