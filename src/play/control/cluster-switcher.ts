@@ -4,6 +4,8 @@ import type { ClusterControl } from './cluster-control.ts';
 
 /** Switches a page between its own cluster, a real one and an opened file. */
 export interface ClusterSwitcher {
+  /** True while the page has a real cluster, also when a file or a run is shown beside it. */
+  readonly isAttached: boolean;
   /** Shows an opened file or run. The page's own cluster pauses meanwhile. `title` names a run that can go on. */
   showFile(recorded: ClusterControl, title?: string): Promise<void>;
   /** Shows the cluster again that was there before the file. Does nothing if no file is shown. */

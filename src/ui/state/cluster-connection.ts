@@ -33,6 +33,10 @@ export class ClusterConnection implements ClusterSwitcher {
     else this.#own = present.own;
   }
 
+  get isAttached(): boolean {
+    return this.#real !== undefined;
+  }
+
   async attach(address: string, token?: string): Promise<void> {
     const { attachFromPage } = await loadChunk(import('../../play/control/remote/attach-from-page.ts'));
     const next = await attachFromPage(address, token);

@@ -50,6 +50,7 @@ test('attach does not repeat the token of an address that is pasted', async () =
     leave: done,
     showFile: done,
     closeFile: done,
+    isAttached: false,
     hosted: () => expect.unreachable(),
   };
   const said = await runCommand(control, { type: 'attach', address, token: undefined }, switcher);
