@@ -61,6 +61,16 @@ describe('the course', () => {
     expect(await findViolations(page)).toEqual([]);
   });
 
+  it('forgets a wrong answer on Restart, also over a reload', async () => {
+    const page = await open('#/learn');
+    await click(page, 'Start the course', 'Next', 'Next', 'It refuses', 'Restart');
+    await waitForStep(page, 1);
+    await page.reload();
+    await click(page, 'Next', 'Next', 'It accepts', 'Next', 'Next', 'Yes, A and B are enough', 'Next', 'Next', 'Next');
+    await click(page, 'All chapters');
+    await page.getByRole('link', { name: /The problem.*2 of 2 right/ }).waitFor();
+  });
+
   it('returns from an exercise to the ending, and opens a finished chapter at its start', async () => {
     const page = await open('#/learn/disk');
     await click(page, 'Next', 'No, it has voted');

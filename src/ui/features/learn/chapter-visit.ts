@@ -15,8 +15,8 @@ export function readVisit(chapter: BuiltInStory): Bookmark {
   return { step: isDone && step === 0 && isAtEnding(chapter) ? chapter.story.steps.length : step, answers };
 }
 
-export function saveVisit(chapter: BuiltInStory, bookmark: Bookmark): void {
-  saveProgress(chapter, bookmark);
+export function saveVisit(chapter: BuiltInStory, bookmark: Bookmark, isRestart: boolean): void {
+  saveProgress(chapter, bookmark, isRestart);
   const hasEnded = bookmark.step >= chapter.story.steps.length;
   if (hasEnded === isAtEnding(chapter)) return;
   history.replaceState({ ...history.state, endingOf: hasEnded ? chapter.id : undefined }, '');

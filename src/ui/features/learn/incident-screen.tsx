@@ -18,7 +18,7 @@ export function IncidentScreen({ incident, isCure }: { readonly incident: Incide
       id={shown.id}
       yaml={shown.yaml}
       bookmark={readVisit(shown)}
-      onMove={(bookmark) => saveVisit(shown, bookmark)}
+      onMove={(bookmark, isRestart) => saveVisit(shown, bookmark, isRestart)}
       onBackOut={isCure ? () => returnTo(failure) : undefined}
       exit={toList}
       onward={next ? { label: isCure ? 'Next incident' : 'See the cure', go: () => openChapter(next.id) } : toList}

@@ -55,7 +55,7 @@ function ChapterScreen({ chapter }: { readonly chapter: Chapter }) {
       number={number}
       hasCluster={story.steps.at(-1)?.scene === undefined}
       bookmark={readVisit(chapter)}
-      onMove={(bookmark) => saveVisit(chapter, bookmark)}
+      onMove={(bookmark, isRestart) => saveVisit(chapter, bookmark, isRestart)}
       onBackOut={previous && (() => returnTo(previous))}
       onward={
         next

@@ -2,7 +2,7 @@ import * as v from 'valibot';
 import { recall, remember } from '../../widgets/memory.ts';
 import { countRevisions, updateBookmark } from './chapter-revisions.ts';
 import { type BuiltInStory, type Chapter, chapters } from './chapters.ts';
-import { scoreOf } from './score.ts';
+import { betterOf, scoreOf } from './score.ts';
 import { type Bookmark, START } from './story-session.ts';
 
 const count = v.pipe(v.number(), v.integer(), v.minValue(0));
@@ -46,13 +46,17 @@ export function readProgress({ id }: BuiltInStory): Progress {
   return { ...START, isDone: (recall('learned') ?? '').split('\n').some((title) => title === earlierTitles[id]) };
 }
 
-/** A finished chapter opens at its start again. */
-export function saveProgress(chapter: BuiltInStory, { step, answers }: Bookmark): void {
+/**
+ * A finished chapter opens at its start again, without its answers. A later visit can then reach the ending past questions that
+ * were answered before, so the best score stays. Another tab can have saved answers that this one lacks. Only a restart drops them.
+ */
+export function saveProgress(chapter: BuiltInStory, { step, answers: own }: Bookmark, isRestart = false): void {
   const before = readProgress(chapter);
+  const answers = isRestart ? own : { ...before.answers, ...own };
   const progress: Progress =
     step < chapter.story.steps.length
       ? { ...before, step, answers }
-      : { ...START, isDone: true, score: scoreOf(chapter.story, answers) ?? before.score };
+      : { ...START, isDone: true, score: betterOf(before.score, scoreOf(chapter.story, answers)) };
   remember(`chapter.${chapter.id}`, JSON.stringify({ ...progress, revision: countRevisions(chapter.id) }));
   // An incident leaves the place in the course as it is.
   if (chapters.some(({ id }) => id === chapter.id)) remember('last-chapter', chapter.id);

@@ -27,3 +27,9 @@ export function scoreOf(story: Story, answers: Bookmark['answers']): Score | und
   if (results.every(({ result }) => result === 'skipped')) return undefined;
   return { right: results.filter(({ result }) => result === 'right').length, total: results.length };
 }
+
+/** Compares shares, because a release can change the number of questions. */
+export function betterOf(earlier: Score | undefined, later: Score | undefined): Score | undefined {
+  if (earlier === undefined || later === undefined) return later ?? earlier;
+  return later.right * earlier.total >= earlier.right * later.total ? later : earlier;
+}

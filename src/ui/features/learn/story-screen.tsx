@@ -12,7 +12,7 @@ import { OriginLine } from './story-origin.tsx';
 import { StoryPicture } from './story-picture.tsx';
 import type { Bookmark, StorySession } from './story-session.ts';
 import { StepWords, StoryEnd } from './story-words.tsx';
-import { useStory } from './use-story.ts';
+import { type MoveListener, useStory } from './use-story.ts';
 import { Translatable } from '../../widgets/translatable.tsx';
 import './story.css';
 
@@ -36,7 +36,7 @@ interface StoryScreenProps extends Surroundings {
   readonly yaml: string;
   /** Where the story opens. */
   readonly bookmark: Bookmark;
-  readonly onMove?: (bookmark: Bookmark) => void;
+  readonly onMove?: MoveListener;
 }
 
 /** A story that fills the page or a frame: its words beside its picture. */

@@ -17,18 +17,23 @@ interface RunningStory {
 
 type Outcome = RunningStory | { readonly error: string };
 
+/** `isRestart` is true if the move has dropped the answers. */
+export type MoveListener = (bookmark: Bookmark, isRestart: boolean) => void;
+
 /** Runs a story in the simulator, from the bookmark. Undefined until its first picture is ready. */
-export function useStory(yaml: string, bookmark: Bookmark, onMove?: (bookmark: Bookmark) => void): Outcome | undefined {
+export function useStory(yaml: string, bookmark: Bookmark, onMove?: MoveListener): Outcome | undefined {
   const file = useMemo(() => playFile(yaml), [yaml]);
   const [ready, setReady] = useState<RunningStory>();
-  const move = useEffectEvent(({ step, answers }: Bookmark) => onMove?.({ step, answers }));
+  const move = useEffectEvent(({ step, answers }: Bookmark, before: Bookmark) =>
+    onMove?.({ step, answers }, Object.keys(answers).length < Object.keys(before.answers).length),
+  );
   const start = useEffectEvent((played: PlayedFile) => startStory(played, bookmark));
   useEffect(() => {
     if ('error' in file) return undefined;
     const running = start(file);
     const { session, playground } = running;
     const { control } = playground.store.getState();
-    const stopSaving = session.store.subscribe((state) => move(state));
+    const stopSaving = session.store.subscribe((state, before) => move(state, before));
     // The playground follows the cluster once a frame.
     const stopWaiting = playground.scheduler.add('draw', () => {
       if (session.store.getState().isSeeking) return true;

@@ -1,6 +1,7 @@
-import { afterEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, assert, beforeEach, describe, expect, it, vi } from 'vitest';
 import { parseChallenge } from '../../../../src/learn/challenges/challenge.ts';
 import { ladder } from '../../../../src/learn/library.ts';
+import type { Story } from '../../../../src/learn/stories/story.ts';
 import { earlierResultKeys } from '../../../../src/ui/features/learn/challenge/earlier-result-keys.ts';
 import { recallBestMoves, saveResult } from '../../../../src/ui/features/learn/challenge/results.ts';
 import { chapters } from '../../../../src/ui/features/learn/chapters.ts';
@@ -13,7 +14,59 @@ import { stubStorage } from '../../../promises/stub-storage.ts';
 afterEach(() => vi.unstubAllGlobals());
 
 const NO_LEADER = ladder[0]?.yaml ?? '';
+const listRight = ({ steps }: Story) =>
+  steps.flatMap(({ ask }, step) => (ask === undefined ? [] : [[step, ask.answer[0] ?? ''] as const]));
 const listResults = () => ladder.flatMap(({ id }) => recallBestMoves(id) ?? []);
+
+describe('the score of a chapter', () => {
+  const chapter = chapters.find(({ id }) => id === 'duplicate-requests');
+  assert(chapter !== undefined);
+  const right = listRight(chapter.story);
+  const total = right.length;
+  const end = chapter.story.steps.length;
+  const [first, rest] = [Object.fromEntries(right.slice(0, 1)), Object.fromEntries(right.slice(1))];
+  beforeEach(() => void stubStorage());
+
+  it('stays when a later visit answers only some questions', () => {
+    saveProgress(chapter, { step: end, answers: { ...first, ...rest } });
+    for (const answers of [rest, first, {}]) {
+      saveProgress(chapter, { step: end - 1, answers });
+      saveProgress(chapter, { step: end, answers });
+      expect(readProgress(chapter).score).toEqual({ right: total, total });
+    }
+  });
+
+  it('rises with a better attempt', () => {
+    saveProgress(chapter, { step: end, answers: first });
+    expect(readProgress(chapter).score).toEqual({ right: 1, total });
+    saveProgress(chapter, { step: end, answers: { ...first, ...rest } });
+    expect(readProgress(chapter).score).toEqual({ right: total, total });
+  });
+
+  it('counts the answers of two tabs', () => {
+    saveProgress(chapter, { step: end - 1, answers: first });
+    saveProgress(chapter, { step: 0, answers: {} });
+    saveProgress(chapter, { step: end, answers: rest });
+    expect(readProgress(chapter).score).toEqual({ right: total, total });
+  });
+
+  it('counts no answer from before a restart', () => {
+    saveProgress(chapter, { step: end - 1, answers: first });
+    saveProgress(chapter, { step: 0, answers: {} }, true);
+    saveProgress(chapter, { step: end, answers: rest });
+    expect(readProgress(chapter).score).toEqual({ right: total - 1, total });
+  });
+
+  it('stays if a release with fewer questions stored a better share', () => {
+    const score = { right: 1, total: 1 };
+    stubStorage().set(
+      `whitewater.chapter.${chapter.id}`,
+      JSON.stringify({ step: 0, answers: {}, isDone: true, score }),
+    );
+    saveProgress(chapter, { step: end, answers: rest });
+    expect(readProgress(chapter).score).toEqual(score);
+  });
+});
 
 describe('saved progress', () => {
   it('has the chapters and the challenge that a release stored', () => {
