@@ -131,6 +131,44 @@ it('takes the regions of the map, and starts its own there', async () => {
   expect(pageErrors).toEqual([]);
 });
 
+it('starts the cluster of the form beside my own, twice in a row', async () => {
+  const { page, pageErrors } = await openPausedPlayground({ viewport: { width: 1366, height: 650 } });
+  await page.evaluate(() => whitewater.act({ type: 'kill', node: 'n2' }));
+  const own = await getRun(page);
+  for (const syncMs of [100, 50]) {
+    await page.getByRole('link', { name: 'Lab' }).click();
+    await page.locator('.lab > .segmented').getByText('Regions').click();
+    await page.getByLabel('Disk sync (ms)').fill(String(syncMs));
+    await page.getByLabel('Own timeout, least (ms)').fill('3000');
+    await page.getByLabel('Own timeout, most (ms)').fill('6000');
+    await page.getByRole('button', { name: 'Start this cluster on the map' }).click();
+    await expect
+      .poll(async () => (await getRun(page)).config)
+      .toMatchObject({ disk: { meanMs: syncMs }, electionTimeoutMs: { min: 3_000, max: 6_000 } });
+    await page.getByRole('tabpanel', { name: 'Latency' }).waitFor();
+  }
+  await page.getByRole('button', { name: 'Back to my cluster' }).first().click();
+  await expect.poll(async () => (await getRun(page)).actions).toEqual(own.actions);
+  expect(pageErrors).toEqual([]);
+});
+
+it('keeps measured and typed settings over a reload in the lab and in Play', async () => {
+  const { page } = await openPausedPlayground({ path: '?lab=regions&regions=continent&sync=9#/lab' });
+  const expectKept = async (): Promise<void> => {
+    await page.getByText('These results are for the earlier settings.').waitFor();
+    expect(await page.getByLabel('Disk sync (ms)').inputValue()).toBe('9');
+    expect(await page.getByLabel('Own timeout, least (ms)').inputValue()).toBe('800.5');
+    expect(new URL(page.url()).searchParams.get('regions')).toBe('continent');
+  };
+  await page.getByLabel('Own timeout, least (ms)').pressSequentially('800.5');
+  await page.reload();
+  await expectKept();
+  await page.getByRole('link', { name: 'Play', exact: true }).click();
+  await page.reload();
+  await page.getByRole('link', { name: 'Lab' }).click();
+  await expectKept();
+});
+
 it('shows the first plot with its axis on a phone, a tablet and a laptop', async () => {
   const phone = { width: 390, height: 664 };
   const { page } = await openPausedPlayground({ path: '#/lab', viewport: phone });

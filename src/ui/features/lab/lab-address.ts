@@ -11,9 +11,12 @@ import { addressOf } from '../../state/places.ts';
 /** The most nodes of a simulated cluster. */
 export const MAX_NODES = 11;
 
-interface LabAddress {
+export interface LabChoice {
   readonly name: ExperimentName;
   readonly settings: LabSettings;
+}
+
+interface LabAddress extends LabChoice {
   /** Names the fields that could not be read. */
   readonly problem?: string | undefined;
 }
@@ -63,11 +66,13 @@ function parseRegions(text: string | null): Regions | undefined {
 
 function spellRegions(regions: Regions): string {
   const preset = regionPresets.find((one) => isSameData(one.regions, regions));
-  if (regions.table === undefined) return preset?.id ?? JSON.stringify(regions);
+  // Addresses are compared, so the order of the fields is fixed.
+  const { nodes, clients } = regions;
+  if (regions.table === undefined) return preset?.id ?? JSON.stringify({ nodes, clients });
   // Servers refuse long addresses, so only the regions in use stay in the table.
-  const used = [...new Set([...Object.values(regions.nodes), regions.clients])];
+  const used = [...new Set([...Object.values(nodes), clients])];
   const roundTripsMs = used.map((one) => used.map((other) => roundTripMs(regions, one, other)));
-  return JSON.stringify({ ...regions, table: { regions: used, roundTripsMs } });
+  return JSON.stringify({ nodes, clients, table: { regions: used, roundTripsMs } });
 }
 
 /** No timer is shorter than a millisecond. */

@@ -6,6 +6,7 @@ import { findOwnError } from '../../../lab/conditions.ts';
 import { type ExperimentName, experiments, seedsOf } from '../../../lab/experiments.ts';
 import type { LabCase, LabSample, LabSettings } from '../../../lab/lab-case.ts';
 import { labRegionsStore } from '../../state/lab-regions.ts';
+import { rememberLab } from './lab-memory.ts';
 import { playInWorkers } from './play-in-workers.ts';
 
 /** An experiment and its results. It goes on while another place is shown. */
@@ -31,6 +32,7 @@ let playing: AbortController | undefined;
 /** Starts an experiment in place of the present one. */
 export function startExperiment(name: ExperimentName, settings: LabSettings, addressProblem?: string): void {
   playing?.abort();
+  rememberLab({ measured: { name, settings } });
   labRegionsStore.setState({ regions: settings.regions });
   const cases = experiments[name].cases(settings);
   const samples: LabSample[][] = cases.map(() => []);

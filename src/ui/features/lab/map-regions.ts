@@ -1,6 +1,5 @@
 import { useMemo } from 'react';
 import type { Regions } from '../../../core/regions/regions.ts';
-import { isSameData } from '../../../core/run/world.ts';
 import { usePlayground } from '../../state/hooks.ts';
 import { regionsOfVoters } from '../../state/lab-regions.ts';
 import { MAX_NODES } from './lab-address.ts';
@@ -13,16 +12,4 @@ export function useMapRegions(): Regions | undefined {
     const regions = JSON.parse(text) as Regions | null;
     return regions === null || Object.keys(regions.nodes).length > MAX_NODES ? undefined : regions;
   }, [text]);
-}
-
-let lastSeen: Regions | undefined;
-
-/**
- * Remembers the regions of the map, and returns them if they have changed since the last call. So the latest choice counts, whether a
- * person made it on the map or in the lab.
- */
-export function takeMapRegions(regions: Regions | undefined): Regions | undefined {
-  const isNew = !isSameData(regions, lastSeen);
-  lastSeen = regions;
-  return isNew ? regions : undefined;
 }
