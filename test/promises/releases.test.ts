@@ -10,9 +10,8 @@ import { readDiskOwner, readRecords } from '../../src/adapter/server/disk/offlin
 import { PEER_DISKS, PeerDisks } from '../../src/adapter/server/node/peer-disks.ts';
 import { readTimeline } from '../../src/core/check/traces/timeline-reader.ts';
 import { encodeHardState, HARD_STATE_KEY } from '../../src/core/storage/codec.ts';
-import { finishSteps } from '../../src/core/base/steps.ts';
 import { RecordingCipher } from '../../src/play/control/remote/recording/recording-format.ts';
-import { restoreRecording } from '../../src/play/control/remote/recording/restore-recording.ts';
+import { readRecording } from '../../src/play/control/remote/recording/restore-recording.ts';
 import { decodeStory } from '../../src/play/control/run/run-link.ts';
 import { readVersions } from '../../src/ui/features/build/earlier-versions.ts';
 import { KNOWN_FILES, listMachineFolders, listReleasesWith, Release, releases } from './releases.ts';
@@ -118,18 +117,21 @@ it('the timeline of 1.1.1 keeps the reason for which its links were found open',
 
 it.each(listReleasesWith('recording.json'))(
   'the recording of $name opens whole, and only with its token',
-  (release) => {
+  async (release) => {
     const { token, events, actions, keys } = release.expected.recording;
     const records = JSON.parse(release.read('recording.json')) as Record<string, unknown>;
-    const list = (prefix: string) =>
-      Object.entries(records).flatMap(([key, one]) => (key.startsWith(prefix) ? one : []));
-    const [written] = list('head/') as [{ version: number; savedMs: number; sealed: string }];
+    const list = (prefix: string) => Object.entries(records).filter(([key]) => key.startsWith(prefix));
+    const written = list('head/')[0]?.[1] as { version: number; savedMs: number; sealed: string };
     const stored = { ...written, sealed: Buffer.from(written.sealed, 'base64') };
-    const parts = list('part/').map((part) => Buffer.from(part as string, 'base64'));
-    expect(new RecordingCipher(`${token}x`).openHead(stored)).toBeUndefined();
+    const parts = new Map(
+      list('part/').map(([key, part]) => [Number(key.split('/')[2]), Buffer.from(part as string, 'base64')]),
+    );
+    expect(RecordingCipher.derive(`${token}x`).openHead(stored)).toBeUndefined();
 
-    const cipher = new RecordingCipher(token);
-    const { timeline } = finishSteps(restoreRecording(cipher.openHead(stored) ?? expect.unreachable(), parts, cipher));
+    const cipher = RecordingCipher.derive(token);
+    const head = cipher.openHead(stored) ?? expect.unreachable();
+    const { timeline, hasHole } = (await readRecording(head, parts, cipher)) ?? expect.unreachable();
+    expect(hasHole).toBe(false);
     expect(timeline.length).toBe(events);
     expect(timeline.outline.actions.map(({ action }) => action.type).join(' ')).toBe(actions);
     expect(timeline.view.nodes['n1']?.store.toJSON()).toEqual(keys);

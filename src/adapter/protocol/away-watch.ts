@@ -7,12 +7,19 @@ export const SILENCE_LIMIT_MS = 4_000;
  */
 export class AwayWatch {
   readonly #listeners = new Set<(countedMs: number) => void>();
-  #steadyMs = performance.now();
+  readonly #readSteadyMs: () => number;
+  #steadyMs: number;
   #dayMs = Date.now();
-  /** The time that `performance.now()` has left out. */
+  /** The time that the steady clock has left out. */
   #sleptMs = 0;
 
-  /** The listener gets the part of the absence that `performance.now()` has counted. */
+  /** `readSteadyMs` is a clock that never goes back. */
+  constructor(readSteadyMs = (): number => performance.now()) {
+    this.#readSteadyMs = readSteadyMs;
+    this.#steadyMs = readSteadyMs();
+  }
+
+  /** The listener gets the part of the absence that the steady clock has counted. */
   subscribe(listener: (countedMs: number) => void): () => void {
     this.#listeners.add(listener);
     return () => void this.#listeners.delete(listener);
@@ -20,7 +27,7 @@ export class AwayWatch {
 
   /** Call whenever the program runs. Tells the listeners of an absence, then returns milliseconds on a clock that counts sleep. */
   check(): number {
-    const [steadyMs, dayMs] = [performance.now(), Date.now()];
+    const [steadyMs, dayMs] = [this.#readSteadyMs(), Date.now()];
     const countedMs = steadyMs - this.#steadyMs;
     const gapMs = Math.max(countedMs, dayMs - this.#dayMs);
     [this.#steadyMs, this.#dayMs] = [steadyMs, dayMs];

@@ -38,6 +38,6 @@ export type ClusterUpdate =
       readonly level: 'info' | 'problem';
       readonly message: string;
       readonly cause?: ClusterNoticeCause;
-      /** A timeline of a real cluster that has ended. The page offers no other way to it. */
+      /** A timeline of a real cluster that has ended, and that the browser has not stored whole. */
       readonly formerTimeline?: Timeline;
     };

@@ -17,7 +17,7 @@ export interface Panel {
   readonly request?: ScreenRequest;
   /** True if that request leaves the sheet of a phone closed, because it comes with a new picture on the stage. */
   readonly isQuiet?: boolean;
-  /** Its tab is there only in a cluster with regions, in the sheet of a phone, after its request, while messages can wait, or with a second run. */
+  /** Its tab is there only in a cluster with regions, in the sheet of a phone, after its request, while messages can wait, or with a second run or a recording. */
   readonly needs?: 'regions' | 'sheet' | 'request' | 'waiting' | 'runs';
 }
 
@@ -128,7 +128,7 @@ const checksPanel: Panel = {
 const runsPanel: Panel = {
   id: 'runs',
   title: 'Runs',
-  question: 'Which runs are saved, and how do they differ?',
+  question: 'Which runs and recordings does this browser keep?',
   Content: lazyPart('The saved runs', async () => (await import('../features/runs/runs-panel.tsx')).RunsPanel),
   request: 'runs',
   needs: 'runs',

@@ -41,7 +41,6 @@ export function SideTabs({ sheet }: { readonly sheet: Sheet | undefined }) {
   const store = usePlaygroundStore();
   const actions = useActions();
   const [hasSecondRun, setHasSecondRun] = useState(false);
-  const isReal = usePlayground(({ clock }) => clock.real !== undefined);
   const ids = useIds((playground) => listPanels(playground, sheet !== undefined, hasSecondRun));
   const tabIds = useIds((playground) => (sheet === undefined ? ids : listPhoneTabs(playground, ids)));
   const shown = usePlayground((playground) => findChosenPanel(playground, ids)) ?? sideTabs[0].id;
@@ -123,7 +122,7 @@ export function SideTabs({ sheet }: { readonly sheet: Sheet | undefined }) {
       {sideTabs.map(
         (tab) => tab.request && <TabListener key={tab.id} request={tab.request} onShow={() => show(tab)} />,
       )}
-      {!hasSecondRun && !isReal && sheet === undefined && <SecondRunWatcher load="later" onFound={setHasSecondRun} />}
+      {!hasSecondRun && sheet === undefined && <SecondRunWatcher load="later" onFound={setHasSecondRun} />}
     </Tabs.Root>
   );
 }

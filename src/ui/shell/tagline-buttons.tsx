@@ -52,9 +52,14 @@ function WatchButton({ fromUs }: { readonly fromUs: number }) {
 }
 
 function BackButton({ isSecond }: { readonly isSecond: boolean }) {
-  const isFirstVisit = usePlayground(({ opened }) => opened !== undefined) && !hasOwnCluster();
-  const label = isFirstVisit ? 'Start my own cluster' : 'Back to my cluster';
   const actions = useActions();
+  const isBesideReal = usePlayground(({ clock }) => clock.real === undefined) && actions.clusters.isAttached;
+  const isFirstVisit = usePlayground(({ opened }) => opened !== undefined) && !isBesideReal && !hasOwnCluster();
+  const label = isBesideReal
+    ? 'Back to the real cluster'
+    : isFirstVisit
+      ? 'Start my own cluster'
+      : 'Back to my cluster';
   const store = usePlaygroundStore();
   const goBack = async (): Promise<void> => {
     await returnToOwnCluster(store, actions);
@@ -67,7 +72,9 @@ function BackButton({ isSecond }: { readonly isSecond: boolean }) {
       icon={isFirstVisit || isSecond ? X : ArrowLeft}
       aria-label={label}
       title={
-        isFirstVisit ? label : `${label}. If this page was closed or reloaded, it may restart as after a power failure.`
+        isFirstVisit || isBesideReal
+          ? label
+          : `${label}. If this page was closed or reloaded, it may restart as after a power failure.`
       }
       onClick={() => actions.attempt(goBack)}
     >

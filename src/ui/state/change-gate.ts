@@ -9,6 +9,7 @@ import type { InputQueue } from './input-queue.ts';
 import type { PlaygroundActions, PlaygroundStore } from './store.ts';
 
 const REAL_PAST = 'This was not done, because the past of a real cluster cannot be changed.';
+const OTHER_CLUSTER = 'This was not done, because the page shows a real cluster now.';
 
 export interface GateOptions {
   readonly store: PlaygroundStore;
@@ -60,8 +61,16 @@ export class RealPastError extends ClusterError {}
 export function createChangeGate({ store, queue, cluster, actions, rush, savesRuns }: GateOptions): Gate {
   const page = { store, actions, savesRuns, cluster };
   const loadBranches = () => loadChunk(import('./runs/branches.ts'));
+  /** Input that has waited in a run beside a real cluster must not reach that cluster when the person goes back to it. */
+  const take = <Result>(work: () => Promise<Result>): Promise<Result> => {
+    const meant = cluster();
+    return queue.take(() => {
+      const isMisdirected = cluster() !== meant && store.getState().clock.real !== undefined;
+      return isMisdirected ? Promise.reject(new ClusterError(OTHER_CLUSTER)) : work();
+    });
+  };
   /** The picture stays until the cluster has arrived. */
-  const travel = <Result>(work: () => Promise<Result>): Promise<Result> => queue.take(() => queue.during(work));
+  const travel = <Result>(work: () => Promise<Result>): Promise<Result> => take(() => queue.during(work));
   let openPresses = 0;
   /** Undo and Redo do not wait for each other, because the cluster merges them. They never overtake other input. */
   const press = <Result>(move: () => Promise<Result>): Promise<Result> => {
@@ -73,7 +82,7 @@ export function createChangeGate({ store, queue, cluster, actions, rush, savesRu
   };
   const gate: Gate = {
     change: (command, work) =>
-      queue.take(async () => {
+      take(async () => {
         const shown = store.getState();
         const { cursor, clock } = shown;
         const control = cluster();

@@ -100,8 +100,10 @@ export class ClusterConnection implements ClusterSwitcher {
     if (this.#wasPlaying) await this.#own.play({ staysByHand: true });
   }
 
+  /** Nothing that is done in a file or a run beside the real cluster reaches that cluster. */
   get #attached(): AttachedCluster {
     if (this.#real === undefined) throw new ClusterError('This page is not attached to a real cluster.');
+    if (this.#file !== undefined) throw new ClusterError('This was not done. Go back to the real cluster first.');
     return this.#real;
   }
 }

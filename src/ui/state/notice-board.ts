@@ -170,7 +170,7 @@ function addCrash(
 function describeCrashes(crashes: readonly Crash[], full: FullStorage | undefined): string {
   const nodes = crashes.map(({ node }) => node).sort((one, other) => one.localeCompare(other, 'en', { numeric: true }));
   if (full === 'browser') {
-    return `${listed(nodes)} stopped, because the browser’s storage was full. Save the run with Share and export, and make room before you revive a node.`;
+    return `${listed(nodes)} stopped, because the browser’s storage was full. Save the run with Share and export, and make room before you revive a node: delete what you no longer need in Runs.`;
   }
   if (crashes.length === 1) return crashes[0]?.reason ?? '';
   return `${listed(nodes)} stopped, because their disks were full. Make room and start them again.`;

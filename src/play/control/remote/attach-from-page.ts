@@ -12,6 +12,8 @@ import { UnopenedError } from './remote-nodes.ts';
 import { describeMissingAccess } from './local-network-access.ts';
 import { browserMembers } from './browser-members.ts';
 import { browserRecordings } from './recording/browser-recordings.ts';
+import { noteUsedSecret } from './recording/page-secrets.ts';
+import { createPageClock } from './page-clock.ts';
 import { array, parse, string } from 'valibot';
 
 /** Attaches this page to a cluster. The tab remembers an accepted token until it is closed. */
@@ -30,7 +32,7 @@ export async function attachFromPage(text: string, token?: string): Promise<Atta
     link: access && (await HostedLink.connect(access, (url) => new WebSocket(url), probeParent)),
     seats: browserSeats,
     recordings: browserRecordings,
-    nowUs: () => Math.floor((performance.timeOrigin + performance.now()) * 1_000),
+    nowUs: createPageClock(),
     members: browserMembers,
     // Browsers offer `crypto.randomUUID` only to pages of this machine and to those with TLS.
     clientName: `page-${createNonce()}`,
@@ -38,6 +40,7 @@ export async function attachFromPage(text: string, token?: string): Promise<Atta
     const message = error instanceof UnopenedError ? await describeMissingAccess(address, error.message) : undefined;
     throw message === undefined ? error : new ClusterError(message, { cause: error });
   });
+  if (knownToken !== undefined) noteUsedSecret(knownToken, access !== undefined);
   if (knownToken !== undefined && access === undefined) savePageToken(address, knownToken);
   return cluster;
 }

@@ -27,6 +27,8 @@ interface HostedAttachmentOptions {
   /** Undefined if this page cannot run a node. */
   readonly member: RemoteMember | undefined;
   readonly seats: SeatMemory | undefined;
+  /** The names of the devices in a timeline that the page continues. */
+  readonly formerNames?: Readonly<Record<NodeId, string>> | undefined;
   readonly onProblem: (message: string) => void;
   /** These nodes of this browser can never run again. */
   readonly onDataLost: (nodes: readonly NodeId[]) => void;
@@ -35,7 +37,7 @@ interface HostedAttachmentOptions {
 /** Makes a page follow the roster of a hosted cluster, and gives its tab a seat there. */
 export class HostedAttachment {
   /** It only grows, because the timeline also tells of nodes that have left. */
-  readonly deviceNames: Record<NodeId, string> = {};
+  readonly deviceNames: Record<NodeId, string>;
   /** The node that the host removed while this tab was absent, until the tab runs another one. */
   lostSeat: NodeId | undefined;
   /** The deletion of that node. It never rejects. */
@@ -50,6 +52,7 @@ export class HostedAttachment {
   constructor(options: HostedAttachmentOptions) {
     const { link } = options;
     this.#options = options;
+    this.deviceNames = { ...options.formerNames };
     this.#cluster = link.introduction.cluster;
     this.#isSlowMotion = isSameData(options.nodes.world?.newTiming, paceOf(true, link.introduction.config).timing);
     if (this.#isSlowMotion) options.member?.setSlowMotion(true);

@@ -6,10 +6,11 @@ import { readItem, writeItem } from '../browser/web-storage.ts';
 import { ClusterError } from '../cluster-error.ts';
 import type { SeatMemory } from './hosted-attachment.ts';
 import type { HostedAccess } from './hosted-link.ts';
+import { INVITATION_KEY } from './recording/page-secrets.ts';
+import { keepKeysBefore } from './recording/recording-keys.ts';
 import { OPENED_INVITATION_KEY } from './served-page.ts';
 
-/** These are in local storage, so that a closed tab returns through the bare address. */
-const INVITATION_KEY = 'whitewater.invitation';
+/** In local storage, beside the invitation. */
 const HOST_SECRET_KEY = 'whitewater.host-secret';
 
 const USED_LINK =
@@ -23,13 +24,18 @@ export async function findHostedAccess(): Promise<HostedAccess> {
   const opened = readItem('sessionStorage', OPENED_INVITATION_KEY) ?? '';
   if (opened === '') return readHostedAccess();
   const invitation = parseInvitation(`${location.host}/${opened}`);
-  if ('secret' in invitation) writeItem('localStorage', INVITATION_KEY, invitation.secret);
+  if ('secret' in invitation) storeInvitation(invitation.secret);
   const offered = /&host=(\w{1,128})/.exec(opened)?.[1];
   const isUsed = 'secret' in invitation && offered !== undefined && !(await takeHostSecret(offered));
   writeItem('sessionStorage', OPENED_INVITATION_KEY, '');
   if ('error' in invitation) throw new ClusterError(invitation.error);
   if (isUsed && !(await isHostsBrowser())) throw new ClusterError(USED_LINK);
   return readHostedAccess();
+}
+
+function storeInvitation(secret: string): void {
+  keepKeysBefore(secret);
+  writeItem('localStorage', INVITATION_KEY, secret);
 }
 
 /** Resolves to false if `offered` is neither the secret of the host nor a valid code for it. */
@@ -67,7 +73,7 @@ const START_INTERVAL_MS = 500;
 
 /** Stores the secrets of a cluster that the host is starting, and waits for it. Rejects with a {@link ClusterError}. */
 export async function enterNewCluster({ secret, hostSecret }: v.InferOutput<typeof startedOverSchema>): Promise<void> {
-  writeItem('localStorage', INVITATION_KEY, secret);
+  storeInvitation(secret);
   writeItem('localStorage', HOST_SECRET_KEY, hostSecret);
   for (let attempt = 1; attempt <= START_ATTEMPTS; attempt += 1) {
     await new Promise((resolve) => setTimeout(resolve, START_INTERVAL_MS));

@@ -36,6 +36,7 @@ import { commitChange, UncommittedError } from './commit-change.ts';
 import { TimelineFeed } from './recording/timeline-feed.ts';
 import { PageRecording } from './recording/page-recording.ts';
 import type { RecordingStore } from './recording/recording-store.ts';
+import { withinLimit } from './recording/recordings.ts';
 import { RemoteClerk } from './remote-clerk.ts';
 import { createNonce } from '../../../adapter/protocol/attach-protocol.ts';
 import { describeChange } from '../../../core/timeline/describe/describe-membership.ts';
@@ -134,7 +135,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
       openSocket,
       isBrowser,
       nowUs,
-      past: continued && { originUs: continued.claimed.head.originUs, view: continued.restored.timeline.view },
+      past: continued && { originUs: continued.originUs, view: continued.restored.timeline.view },
       onEvents: (stream, events) => feed.add(stream, events),
       onReply: (from, { messageId, requestId, outcome, answeredBy }) => {
         const { clerk, load } = this.#attached;
@@ -159,11 +160,12 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
       cluster.#start(await cluster.#introduce(), options.clientName);
       await cluster.#nodes.waitForConnections();
       await cluster.#restartMember();
+      cluster.#record();
       return cluster;
     } catch (error) {
       cluster.#nodes.close();
       options.link?.close();
-      void cluster.#feed.recorder.close().then(() => cluster.#feed.continued?.claimed.release());
+      cluster.#recording.abandon(cluster.#feed);
       throw error;
     }
   }
@@ -180,7 +182,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     await this.#nodes.introduction;
     if (clusterId !== undefined && this.#nodes.clusterId !== clusterId) throw new ClusterError(`${REPLACED}.`);
     for (const requestId of continued.restored.requestIds) this.requestIds.add(requestId);
-    return { ...introduction, config: continued.restored.timeline.config };
+    return introduction;
   }
 
   async join(voter: boolean, name = ''): Promise<NodeId> {
@@ -225,11 +227,11 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
   }
 
   async status(): Promise<ClusterStatus> {
-    const { timeline, introduction, view } = this.#open;
+    const { timeline, view } = this.#open;
     // It would skip breakpoints.
     if (view.playing && view.breakpoints.length === 0) view.catchUp();
     await view.settle();
-    return statusOf(timeline, this.#describeClock(undefined), 0, introduction.config);
+    return statusOf(timeline, this.#describeClock(undefined), 0, timeline.config);
   }
 
   async events(): Promise<readonly TimelineEvent[]> {
@@ -388,8 +390,8 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
   }
 
   protected get started(): ClusterUpdate {
-    const { introduction, timeline } = this.#attached;
-    return { type: 'started', seed: 0, config: introduction.config, timeline, clock: this.clockStatus };
+    const { timeline } = this.#attached;
+    return { type: 'started', seed: 0, config: timeline.config, timeline, clock: this.clockStatus };
   }
 
   protected get clockStatus(): ClockStatus {
@@ -432,10 +434,10 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
 
   #start(introduction: ClusterIntroduction, clientName: string): void {
     const { nowUs, frames, members, random, link, seats } = this.#options;
-    const { config } = introduction;
     const feed = this.#feed;
     const { restored, claimed } = feed.continued ?? {};
-    const timeline = restored?.timeline ?? new Timeline(config, { termHues: huesByNumber });
+    const timeline = restored?.timeline ?? new Timeline(introduction.config, { termHues: huesByNumber });
+    const { config } = timeline;
     const sinceUs = (): number => nowUs() - this.#nodes.startedUs;
     const view = new RemoteView({
       timeline,
@@ -472,7 +474,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
       members &&
       new RemoteMember({
         nodes: this.#nodes,
-        introduction,
+        introduction: { ...introduction, config },
         factory: members,
         random,
         onFailure,
@@ -484,14 +486,20 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
       onFailure(message);
     };
     const onDataLost = (lost: readonly NodeId[]): void => void this.#replaceLost(lost);
-    const hosted = link && new HostedAttachment({ link, nodes: this.#nodes, member, seats, onDataLost, onProblem });
+    const formerNames = claimed?.head.deviceNames;
+    const hosted =
+      link && new HostedAttachment({ link, nodes: this.#nodes, member, seats, formerNames, onDataLost, onProblem });
     const dispatcher = new RemoteActionDispatcher(this.#nodes, { hosted: link, member: () => member });
     this.#attachment = { introduction, timeline, view, dispatcher, clerk, load, member, hosted };
-    this.#recording.start(feed, this.#nodes, introduction);
     this.#stopFrames = frames(() => {
       view.frame();
       this.emitClock();
     });
+  }
+
+  #record(): void {
+    const { introduction, hosted } = this.#attached;
+    this.#recording.start(this.#feed, this.#nodes, introduction, hosted?.deviceNames);
   }
 
   /** If the new cluster does not answer, the former connections find it again. */
@@ -514,9 +522,10 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     this.#replacementCount += 1;
     // A restored cluster can know the former client, and would take new requests for its retries.
     this.#start(introduction, `${this.#options.clientName}-${this.#replacementCount}`);
+    this.#record();
     this.#attached.view.breakpoints = breakpoints;
     this.emit(this.started);
-    this.#tell(notice);
+    this.#tell(await notice);
   }
 
   #tell(notice: ClusterUpdate): void {
@@ -524,8 +533,8 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     else this.emit(notice);
   }
 
-  /** Ends all that belongs to the former cluster, and returns the notice that says so. */
-  #endReplaced(): ClusterUpdate {
+  /** Ends all that belongs to the former cluster, at once. Resolves to the notice that says so, when its recording is closed. */
+  async #endReplaced(): Promise<ClusterUpdate> {
     const { timeline, view, clerk, load, member } = this.#attached;
     const sentences = [
       `${REPLACED}, so a new timeline starts.`,
@@ -538,14 +547,16 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     clerk.close();
     load.close();
     this.#nodes.close();
-    void this.#feed.recorder.close();
+    const closing = withinLimit(this.#feed.recorder.close()).catch(() => false);
     member?.stop().catch((error: unknown) => this.notify('problem', errorMessage(error)));
     this.requests.abandon(`${REPLACED}, so the outcome is unknown.`);
     this.undoStack = new UndoStack();
     this.#finalChange = undefined;
     this.#rates = new RateMeter();
     const message = sentences.filter((sentence) => sentence !== false).join(' ');
-    return { type: 'notice', level: 'problem', message, formerTimeline: timeline };
+    return (await closing)
+      ? { type: 'notice', level: 'problem', message: `${message} Runs has the old timeline.` }
+      : { type: 'notice', level: 'problem', message, formerTimeline: timeline };
   }
 
   /** If this page was a member before it was reloaded, starts the same node again. */

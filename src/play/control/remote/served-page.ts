@@ -29,15 +29,15 @@ export function servedAddress(): string {
 }
 
 /** The prefix of the session storage keys for tokens. Other tabs, and later sessions, cannot read session storage. */
-const PREFIX = 'whitewater.token.';
+export const TOKEN_PREFIX = 'whitewater.token.';
 
 /** The token that this tab has for the cluster at an address such as `ws://127.0.0.1:4101`. */
 export function readPageToken(address: string): string | undefined {
-  return readItem('sessionStorage', PREFIX + address);
+  return readItem('sessionStorage', TOKEN_PREFIX + address);
 }
 
 export function savePageToken(address: string, token: string): void {
-  writeItem('sessionStorage', PREFIX + address, token);
+  writeItem('sessionStorage', TOKEN_PREFIX + address, token);
 }
 
 /**

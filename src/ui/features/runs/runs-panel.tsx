@@ -10,16 +10,24 @@ import { savedRunsOf, type SavedRuns } from '../../state/runs/saved-runs.ts';
 import { pluralize, secondsOf } from '../../../core/base/text.ts';
 import { errorMessage } from '../../../core/base/errors.ts';
 import { useReturnCount } from '../../widgets/use-return-count.ts';
+import { hasRun } from '../../../play/control/clock-status.ts';
+import { useRecordings } from '../../state/use-recordings.ts';
+import { shownDate, shownSize } from './entry-facts.ts';
+import { RecordingEntries } from './recording-entries.tsx';
 import './runs.css';
 
 const CompareDialog = lazyPart('The comparison', async () => (await import('./compare-dialog.tsx')).CompareDialog);
 
 type ReadList = Awaited<ReturnType<SavedRuns['list']['read']>>;
 
-/** All saved runs as a tree: each branch is below the run from which it comes. */
+/** The recordings of real clusters, and all saved runs as a tree: each branch is below the run from which it comes. */
 export function RunsPanel() {
   const { saved, read, problem, change } = useRunList();
+  const actions = useActions();
   const isProgram = usePlayground(({ clock }) => clock.program !== undefined);
+  const showsRun = usePlayground(({ clock }) => hasRun(clock));
+  const presentId = showsRun ? saved.presentId : undefined;
+  const recorded = useRecordings();
   const [deleted, setDeleted] = useState<ListedRun>();
   const [compared, setCompared] = useState<readonly [string, string]>();
   const runs = read?.runs ?? [];
@@ -27,10 +35,10 @@ export function RunsPanel() {
   const row = (run: ListedRun): ReactNode => (
     <RunRow
       run={run}
-      isPresent={run.id === saved.presentId}
+      isPresent={run.id === presentId}
       change={change}
       onDeleted={() => setDeleted(run)}
-      counterpart={counterpartOf(run, runs, saved.presentId)}
+      counterpart={counterpartOf(run, runs, presentId)}
       onCompare={(pair) => {
         // The present run may have come further.
         change(
@@ -62,6 +70,7 @@ export function RunsPanel() {
             </Button>
           </p>
         )}
+        <RecordingEntries {...recorded} />
         <RunTree runs={runs} row={row} />
         {damaged.length > 0 && (
           <p>
@@ -74,9 +83,11 @@ export function RunsPanel() {
         <p className="note">
           {isProgram
             ? NO_PROGRAM_RUN
-            : runs.length > 1
-              ? 'Opening a run saves the current one. A run replays exactly, so you can continue from any moment.'
-              : 'Select an event and ask “What if…” to start a second run. Then compare the two.'}
+            : actions.clusters.isAttached
+              ? 'An entry opens beside the real cluster, which keeps running. The timeline of an open page is listed once that page is closed.'
+              : runs.length > 1
+                ? 'Opening a run saves the current one. A run replays exactly, so you can continue from any moment.'
+                : 'Select an event and ask “What if…” to start a second run. Then compare the two.'}
         </p>
       </div>
       {compared !== undefined && (
@@ -262,19 +273,4 @@ function RunRow({ run, isPresent, change, onDeleted, counterpart, onCompare }: R
 function selectText(field: HTMLInputElement | null): void {
   field?.focus();
   field?.select();
-}
-
-// The date is part of an English sentence.
-const dateFormat = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'short' });
-const timeFormat = new Intl.DateTimeFormat('en-GB', { timeStyle: 'short' });
-
-function shownDate(ms: number): string {
-  const date = new Date(ms);
-  return date.toDateString() === new Date().toDateString()
-    ? `today ${timeFormat.format(date)}`
-    : dateFormat.format(date);
-}
-
-function shownSize(bytes: number): string {
-  return bytes < 1_000_000 ? `${Math.ceil(bytes / 1_000)} kB` : `${(bytes / 1_000_000).toFixed(1)} MB`;
 }

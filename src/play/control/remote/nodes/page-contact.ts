@@ -17,9 +17,9 @@ const UNHEARD_MS = SILENCE_LIMIT_MS + 1_000;
 
 /** Tracks when the page itself was out of touch with the cluster: it slept, stalled or lost all nodes. */
 export class PageContact {
-  readonly watch = new AwayWatch();
+  readonly watch: AwayWatch;
   /** When the picture was last known to be current, on the clock of the watch. */
-  #currentMs = this.watch.check();
+  #currentMs: number;
   /** The same for each node. */
   readonly #heardMs = new Map<NodeId, number>();
   /** When the page itself last slept or stalled. */
@@ -36,6 +36,8 @@ export class PageContact {
     this.#options = options;
     this.#known = known;
     this.#connections = connections;
+    this.watch = new AwayWatch(() => options.nowUs() / 1_000);
+    this.#currentMs = this.watch.check();
     this.watch.subscribe((countedMs) => this.#handleWake(countedMs));
     if (options.past !== undefined) this.#handleWake((known.nowUs() - options.past.view.atUs) / 1_000);
   }

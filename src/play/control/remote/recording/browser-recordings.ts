@@ -3,8 +3,9 @@ import * as v from 'valibot';
 import { takeLock } from '../../browser/locks.ts';
 import { transact } from '../../browser/transaction.ts';
 import { readItem, writeItem } from '../../browser/web-storage.ts';
+import { deleteExpired } from './expiry.ts';
 import type { StoredHead } from './recording-format.ts';
-import { deleteExpired, type PartChanges, type RecordingStore } from './recording-store.ts';
+import type { PartChanges, RecordingStore } from './recording-store.ts';
 
 const DATABASE = 'whitewater/recordings';
 const OWN_KEY = 'whitewater.recording';
@@ -12,8 +13,14 @@ const OWN_KEY = 'whitewater.recording';
 const RELEASE_WAIT_MS = 2_000;
 
 const bytesSchema = v.instance(Uint8Array);
-const storedHeadSchema = v.object({ version: v.number(), savedMs: v.number(), sealed: bytesSchema });
+const storedHeadSchema = v.object({
+  version: v.number(),
+  savedMs: v.number(),
+  isKept: v.optional(v.boolean()),
+  sealed: bytesSchema,
+});
 
+const lockOf = (id: string): string => `${DATABASE}/${id}`;
 const startingWith = (prefix: string): IDBKeyRange => IDBKeyRange.bound(prefix, `${prefix}\uFFFF`);
 
 /** The recordings in IndexedDB, under the keys `head/ID` and `part/ID/NUMBER`. */
@@ -21,41 +28,63 @@ class BrowserRecordings implements RecordingStore {
   readonly #store = createStore(DATABASE, 'recordings');
   /** The recordings whose lock the browser has taken away. Another page may write them now. */
   readonly #lost = new Set<string>();
+  readonly #claimed = new Set<string>();
+  /** The questions of `isClaimed` that have no answer yet. Two at once would each find the lock of the other. */
+  readonly #questions = new Map<string, Promise<boolean>>();
+  readonly #listeners = new Set<() => void>();
 
   get ownId(): string | undefined {
     return readItem('sessionStorage', OWN_KEY);
   }
 
+  set ownId(id: string | undefined) {
+    writeItem('sessionStorage', OWN_KEY, id ?? '');
+  }
+
+  /** Calls the listener whenever this page has given up its claim to a recording. */
+  onRelease(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  }
+
   async readHeads(): Promise<ReadonlyMap<string, StoredHead>> {
-    const range = startingWith('head/');
+    const records = await this.#read('head/');
+    return new Map(records.flatMap(([id, head]) => (v.is(storedHeadSchema, head) ? [[id, head] as const] : [])));
+  }
+
+  async readParts(id: string): Promise<ReadonlyMap<number, Uint8Array>> {
+    const records = await this.#read(`part/${id}/`);
+    // No cipher opens an empty part, so a record of another type counts as damaged.
+    return new Map(
+      records.map(([number, part]) => [Number(number), v.is(bytesSchema, part) ? part : new Uint8Array()]),
+    );
+  }
+
+  /** Resolves to the records whose keys have that prefix, each with the rest of its key. */
+  async #read(prefix: string): Promise<readonly (readonly [string, unknown])[]> {
+    const range = startingWith(prefix);
     const [keys, values] = await transact(
       this.#store,
       'readonly',
       (all) => [all.getAllKeys(range), all.getAll(range)] as const,
     );
-    const heads = new Map<string, StoredHead>();
-    for (const [place, key] of keys.result.entries()) {
-      const head: unknown = values.result[place];
-      if (typeof key === 'string' && v.is(storedHeadSchema, head)) heads.set(key.slice('head/'.length), head);
-    }
-    return heads;
+    return keys.result.flatMap((key, place) =>
+      typeof key === 'string' ? [[key.slice(prefix.length), values.result[place]] as const] : [],
+    );
   }
 
-  async readParts(id: string): Promise<readonly Uint8Array[]> {
-    const { result } = await transact(this.#store, 'readonly', (all) => all.getAll(startingWith(`part/${id}/`)));
-    return v.parse(v.array(bytesSchema), result);
-  }
-
-  async write(id: string, head: StoredHead, parts: PartChanges): Promise<void> {
+  async write(id: string, head: StoredHead, parts: PartChanges): Promise<{ readonly hadHead: boolean }> {
     if (this.#lost.has(id)) throw new Error('The browser has closed it');
-    if (this.ownId !== id) writeItem('sessionStorage', OWN_KEY, id);
-    await transact(this.#store, 'readwrite', (all) => {
+    const { result } = await transact(this.#store, 'readwrite', (all) => {
+      const heads = all.count(`head/${id}`);
       all.put(head, `head/${id}`);
       for (const [number, sealed] of parts) {
         if (sealed === undefined) all.delete(`part/${id}/${number}`);
         else all.put(sealed, `part/${id}/${number}`);
       }
+      return heads;
     });
+    return { hadHead: result > 0 };
   }
 
   delete(id: string): Promise<void> {
@@ -65,12 +94,40 @@ class BrowserRecordings implements RecordingStore {
     });
   }
 
-  claim(id: string): Promise<(() => void) | undefined> {
-    return takeLock(`${DATABASE}/${id}`, id === this.ownId ? RELEASE_WAIT_MS : 0, () => this.#lost.add(id));
+  async claim(id: string): Promise<(() => void) | undefined> {
+    await Promise.allSettled([this.#questions.get(id)]);
+    const release = await takeLock(lockOf(id), id === this.ownId ? RELEASE_WAIT_MS : 0, () => this.#lost.add(id));
+    if (release === undefined) return undefined;
+    this.#lost.delete(id);
+    this.#claimed.add(id);
+    return () => {
+      release();
+      this.#claimed.delete(id);
+      for (const listener of this.#listeners) listener();
+    };
+  }
+
+  async isClaimed(id: string): Promise<boolean> {
+    if (this.#claimed.has(id)) return true;
+    const answer = this.#questions.get(id) ?? isLocked(lockOf(id)).finally(() => this.#questions.delete(id));
+    this.#questions.set(id, answer);
+    return answer;
   }
 }
 
-export const browserRecordings: RecordingStore = new BrowserRecordings();
+/** Takes the lock only where it cannot ask, because a page that attaches at that moment would pass over the recording. */
+async function isLocked(name: string): Promise<boolean> {
+  try {
+    return (await navigator.locks.query()).held?.some((lock) => lock.name === name) === true;
+  } catch {
+    // Pages from other machines without HTTPS have no Web Locks.
+    const release = await takeLock(name);
+    release?.();
+    return release === undefined;
+  }
+}
+
+export const browserRecordings = new BrowserRecordings();
 
 export async function deleteExpiredRecordings(): Promise<void> {
   await deleteExpired(browserRecordings);

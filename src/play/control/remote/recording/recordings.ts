@@ -1,11 +1,11 @@
 import { createNonce } from '../../../../adapter/protocol/attach-protocol.ts';
 import { MAX_ARCHIVED_EVENTS } from '../../../../core/timeline/archive/archive.ts';
 import type { RunConfig } from '../../../../core/run/run.ts';
-import type { Timeline } from '../../../../core/timeline/timeline.ts';
-import { yieldToEventLoop } from '../../run/engine.ts';
-import { RecordingCipher, type RecordingHead } from './recording-format.ts';
-import { deleteExpired, type RecordingStore } from './recording-store.ts';
-import { type RestoredRecording, restoreRecording } from './restore-recording.ts';
+import { findExpiryMs } from './expiry.ts';
+import { RecordingCipher, type RecordingHead, type StoredHead } from './recording-format.ts';
+import { isSameIdentity } from './recording-identity.ts';
+import type { RecordingStore } from './recording-store.ts';
+import { readRecording, type RestoredRecording } from './restore-recording.ts';
 
 /** A recording goes on if the page returns within this time. */
 const MAX_ABSENCE_MS = 3_600_000;
@@ -16,6 +16,9 @@ const MAX_WAIT_MS = 10_000;
 export interface ClaimedRecording {
   readonly id: string;
   readonly head: RecordingHead;
+  readonly isHosted: boolean;
+  /** See {@link StoredHead.isKept}. */
+  readonly isKept: boolean;
   readonly store: RecordingStore;
   readonly cipher: RecordingCipher;
   readonly release: () => void;
@@ -25,17 +28,19 @@ export interface ContinuedRecording {
   readonly type: 'continued';
   readonly claimed: ClaimedRecording;
   readonly restored: RestoredRecording;
+  /** The moment 0 of the timeline on the clock of this page, microseconds since 1970. */
+  readonly originUs: number;
 }
 
 export type FoundRecording =
   | ContinuedRecording
-  | { readonly type: 'ended'; readonly savedMs: number; readonly load: () => Promise<Timeline | undefined> }
+  | { readonly type: 'ended'; readonly savedMs: number }
   | { readonly type: 'damaged' }
   | { readonly type: 'none' };
 
 interface Candidate {
   readonly id: string;
-  readonly savedMs: number;
+  readonly stored: StoredHead;
   readonly head: RecordingHead;
 }
 
@@ -43,37 +48,36 @@ interface Candidate {
 export class Recordings {
   readonly #store: RecordingStore;
   readonly #cipher: RecordingCipher;
+  readonly #isHosted: boolean;
 
-  constructor(store: RecordingStore, token: string) {
+  constructor(store: RecordingStore, token: string, isHosted: boolean) {
     this.#store = store;
-    this.#cipher = new RecordingCipher(token);
+    this.#cipher = RecordingCipher.derive(token);
+    this.#isHosted = isHosted;
   }
 
   /**
    * Finds the recording that this page continues: that of its own tab, or else the one that began first, because a second tab has
-   * only a part of the lesson. Without one, it finds the longest of those that ended last. It passes over those of other open pages.
+   * only a part of the lesson. Without one, it finds the one that ended last. It passes over those of other open pages. A wrong choice
+   * loses nothing, because Runs lists all others.
    */
-  async find(identity: string, nowUs: number): Promise<FoundRecording> {
-    const candidates = await withinLimit(this.#list());
-    const canContinue = ({ savedMs, head }: Candidate): boolean =>
-      head.identity === identity &&
-      Date.now() - savedMs <= MAX_ABSENCE_MS &&
+  async find(identity: string, nowUs: () => number): Promise<FoundRecording> {
+    const candidates = await this.#list();
+    const canContinue = ({ stored, head }: Candidate): boolean =>
+      Date.now() - stored.savedMs <= MAX_ABSENCE_MS &&
       head.count < MAX_ARCHIVED_EVENTS &&
-      // The clock of this machine may have been set back.
-      head.originUs + head.untilUs < nowUs;
+      isSameIdentity(head.identity, identity);
     const rankOf = ({ id, head }: Candidate): number => (id === this.#store.ownId ? 0 : head.originUs);
+    let isDamaged = false;
     for (const { id } of candidates.filter(canContinue).sort((one, other) => rankOf(one) - rankOf(other))) {
-      const found = await this.#continue(id);
-      if (found !== undefined) return found;
+      const found = await this.#continue(id, nowUs);
+      if (found.type === 'continued') return found;
+      isDamaged ||= found.type === 'damaged';
     }
-    const ended = candidates.filter((one) => !canContinue(one));
-    const lastMs = Math.max(...ended.map(({ savedMs }) => savedMs));
-    const latest = ended.filter(({ savedMs }) => lastMs - savedMs <= MAX_ABSENCE_MS);
-    for (const { id, savedMs, head } of latest.sort((one, other) => other.head.untilUs - one.head.untilUs)) {
-      const release = await this.#claim(id);
-      if (release === undefined) continue;
-      release();
-      return { type: 'ended', savedMs, load: async () => (await this.#restore(id, head))?.timeline };
+    if (isDamaged) return { type: 'damaged' };
+    const ended = candidates.filter((one) => !canContinue(one) && Date.now() <= (findExpiryMs(one.stored) ?? Infinity));
+    for (const { id, stored } of ended.sort((one, other) => other.stored.savedMs - one.stored.savedMs)) {
+      if (!(await withinLimit(this.#store.isClaimed(id)))) return { type: 'ended', savedMs: stored.savedMs };
     }
     return { type: 'none' };
   }
@@ -83,33 +87,50 @@ export class Recordings {
     const release = await this.#claim(id);
     if (release === undefined) throw new Error('Another page has its lock');
     const head = { identity, config, originUs, untilUs: 0, attachments: 0, nextPart: 0, nextIndex: 0, count: 0 };
-    return { id, head, store: this.#store, cipher: this.#cipher, release };
+    return { ...this.#common, id, head, isKept: false, release };
+  }
+
+  /** Claims a recording that this page has released. Rejects if another page has it, or has written to it since. */
+  async reclaim(id: string, attachments: number): Promise<() => void> {
+    const release = await this.#claim(id);
+    try {
+      const stored = (await this.#list()).find((one) => one.id === id);
+      if (release !== undefined && (stored?.head.attachments ?? attachments) === attachments) return release;
+      throw new Error('Another page has continued this timeline');
+    } catch (error) {
+      release?.();
+      throw error;
+    }
+  }
+
+  get #common(): Pick<ClaimedRecording, 'store' | 'cipher' | 'isHosted'> {
+    return { store: this.#store, cipher: this.#cipher, isHosted: this.#isHosted };
   }
 
   async #list(): Promise<readonly Candidate[]> {
-    return [...(await deleteExpired(this.#store))].flatMap(([id, stored]) => {
+    return [...(await withinLimit(this.#store.readHeads()))].flatMap(([id, stored]) => {
       const head = this.#cipher.openHead(stored);
-      return head === undefined ? [] : { id, savedMs: stored.savedMs, head };
+      return head === undefined ? [] : { id, stored, head };
     });
   }
 
-  async #continue(id: string): Promise<FoundRecording | undefined> {
+  async #continue(id: string, nowUs: () => number): Promise<FoundRecording> {
     const release = await this.#claim(id);
-    if (release === undefined) return undefined;
+    if (release === undefined) return { type: 'none' };
     try {
       // Its last page can have written to it until now.
-      const stored = (await withinLimit(this.#store.readHeads())).get(id);
-      const head = stored && this.#cipher.openHead(stored);
-      const restored = head && (await this.#restore(id, head));
-      if (head !== undefined && restored !== undefined) {
-        return {
-          type: 'continued',
-          claimed: { id, head, store: this.#store, cipher: this.#cipher, release },
-          restored,
-        };
+      const found = (await this.#list()).find((one) => one.id === id);
+      const parts = await withinLimit(this.#store.readParts(id));
+      const restored = found && (await readRecording(found.head, parts, this.#cipher));
+      if (found === undefined || restored === undefined) {
+        release();
+        return { type: found === undefined ? 'none' : 'damaged' };
       }
-      release();
-      return { type: 'damaged' };
+      const sizeBytes = [...parts.values()].reduce((sum, { length }) => sum + length, 0);
+      const head = { ...found.head, partRanges: restored.partRanges, sizeBytes };
+      const isKept = found.stored.isKept ?? (this.#isHosted && restored.hasWriteOrFault);
+      const claimed = { ...this.#common, id, head, isKept, release };
+      return { type: 'continued', claimed, restored, originUs: findOriginUs(found, nowUs()) };
     } catch (error) {
       release();
       throw error;
@@ -125,19 +146,16 @@ export class Recordings {
       throw error;
     }
   }
+}
 
-  /** Resolves to undefined if a part is damaged. */
-  async #restore(id: string, head: RecordingHead): Promise<RestoredRecording | undefined> {
-    const steps = restoreRecording(head, await withinLimit(this.#store.readParts(id)), this.#cipher);
-    try {
-      for (let step = steps.next(); ; step = steps.next()) {
-        if (step.done === true) return step.value;
-        await yieldToEventLoop();
-      }
-    } catch {
-      return undefined;
-    }
-  }
+/**
+ * The clocks of two pages differ if the time of day was set between their starts. So the timeline goes on from its moment at the last
+ * write, plus the absence. An absence is never negative, so the time never goes back.
+ */
+function findOriginUs({ stored, head }: Candidate, nowUs: number): number {
+  const { originUs, untilUs, savedUs } = head;
+  const momentUs = savedUs === undefined ? nowUs - originUs : savedUs + (Date.now() - stored.savedMs) * 1_000;
+  return nowUs - Math.max(momentUs, savedUs ?? 0, untilUs + 1);
 }
 
 /** Rejects if the storage does not answer in time. */

@@ -3,7 +3,10 @@ import type { ActorId } from '../../../../core/timeline/events/event.ts';
 import { LiveOutages } from '../../../../core/timeline/outages/live-outages.ts';
 import { Timeline } from '../../../../core/timeline/timeline.ts';
 import { huesByNumber } from '../../../../core/timeline/view/term-hues.ts';
-import type { RecordingCipher, RecordingHead } from './recording-format.ts';
+import { yieldToEventLoop } from '../../run/engine.ts';
+import { findHoles, listExpectedParts, markHoles } from './holes.ts';
+import type { PartRange, RecordingCipher, RecordingHead } from './recording-format.ts';
+import { isWriteOrFault } from './write-or-fault.ts';
 
 /** The page can draw and answer its nodes after this many events. */
 const EVENTS_PER_STEP = 2_000;
@@ -15,39 +18,70 @@ export interface RestoredRecording {
   readonly requestIds: readonly string[];
   /** The client of each request without an outcome. */
   readonly openRequests: ReadonlyMap<string, ActorId>;
+  /** The parts that it should have. */
+  readonly partRanges: readonly PartRange[];
+  /** True if one of them is missing or damaged. */
+  readonly hasHole: boolean;
+  readonly hasWriteOrFault: boolean;
 }
 
-/** Works in steps. Throws if a part is damaged. */
-export function* restoreRecording(
+/** Resolves to undefined if no event can be read. The page goes on drawing meanwhile. */
+export async function readRecording(
   head: RecordingHead,
-  parts: readonly Uint8Array[],
+  parts: ReadonlyMap<number, Uint8Array>,
   cipher: RecordingCipher,
-): Generator<undefined, RestoredRecording, void> {
+): Promise<RestoredRecording | undefined> {
+  const steps = restoreRecording(head, parts, cipher);
+  try {
+    for (let step = steps.next(); ; step = steps.next()) {
+      if (step.done === true) return step.value;
+      await yieldToEventLoop();
+    }
+  } catch {
+    // Its events make no timeline.
+    return undefined;
+  }
+}
+
+function* restoreRecording(
+  head: RecordingHead,
+  sealed: ReadonlyMap<number, Uint8Array>,
+  cipher: RecordingCipher,
+): Generator<undefined, RestoredRecording | undefined, void> {
+  const parts = new Map<number, readonly IndexedEvent[] | undefined>();
   const indexed: IndexedEvent[] = [];
   let pausedCount = 0;
-  for (const part of parts) {
-    for (const event of cipher.openPart(part)) indexed.push(event);
+  for (const [number, bytes] of sealed) {
+    const part = cipher.openPart(bytes);
+    parts.set(number, part);
+    for (const event of part ?? []) indexed.push(event);
     if (indexed.length - pausedCount < EVENTS_PER_STEP) continue;
     pausedCount = indexed.length;
     yield undefined;
   }
+  if (indexed.length === 0) return undefined;
   indexed.sort((one, other) => one.index - other.index);
+  const partRanges = listExpectedParts(head, parts);
+  const holes = findHoles(partRanges, parts);
+  const all = markHoles(indexed, holes, head.config);
 
   const timeline = new Timeline(head.config, { termHues: huesByNumber });
   timeline.thinnedUntilUs = head.thinnedUntilUs;
   const outages = new LiveOutages(head.config);
-  const requestIds: string[] = [];
+  const requestIds = new Set<string>();
   const openRequests = new Map<string, ActorId>();
-  for (let start = 0; start < indexed.length; start += EVENTS_PER_STEP) {
-    const events = indexed.slice(start, start + EVENTS_PER_STEP).map(({ timed }) => timed);
+  for (let start = 0; start < all.length; start += EVENTS_PER_STEP) {
+    const events = all.slice(start, start + EVENTS_PER_STEP);
     timeline.append(outages.annotate(events));
     for (const { actor, event } of events) {
+      if (event.type !== 'request-submitted' && event.type !== 'request-ended') continue;
       if (event.type === 'request-ended') openRequests.delete(event.requestId);
-      if (event.type !== 'request-submitted') continue;
-      openRequests.set(event.requestId, actor);
-      if (actor === 'c1') requestIds.push(event.requestId);
+      else openRequests.set(event.requestId, actor);
+      if (actor === 'c1') requestIds.add(event.requestId);
     }
     yield undefined;
   }
-  return { timeline, outages, requestIds, openRequests };
+  const hasWriteOrFault = all.some(isWriteOrFault);
+  const hasHole = holes.size > 0;
+  return { timeline, outages, requestIds: [...requestIds], openRequests, partRanges, hasHole, hasWriteOrFault };
 }

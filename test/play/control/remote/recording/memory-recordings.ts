@@ -19,12 +19,12 @@ export class MemoryRecordings {
     const { stored } = this;
     const holders = this.#holders;
     let isClosed = false;
-    const page = {
+    const page: RecordingStore & { close: () => void } = {
       ownId,
       readHeads: async () => new Map([...stored].map(([id, { head }]) => [id, head])),
-      readParts: async (id) => [...(stored.get(id)?.parts.values() ?? [])].reverse(),
+      readParts: async (id) => new Map([...(stored.get(id)?.parts ?? [])].reverse()),
       write: async (id, head, changes) => {
-        if (isClosed) return;
+        if (isClosed) return { hadHead: true };
         if (this.failure !== undefined) throw this.failure;
         if (holders.get(id) !== page) throw new Error('A page writes a recording that it has not claimed.');
         const parts = stored.get(id)?.parts ?? new Map<number, Uint8Array>();
@@ -32,8 +32,9 @@ export class MemoryRecordings {
           if (part === undefined) parts.delete(number);
           else parts.set(number, part);
         }
+        const hadHead = stored.has(id);
         stored.set(id, { head, parts });
-        page.ownId = id;
+        return { hadHead };
       },
       delete: async (id) => void stored.delete(id),
       claim: async (id) => {
@@ -41,11 +42,12 @@ export class MemoryRecordings {
         holders.set(id, page);
         return () => void (holders.get(id) === page && holders.delete(id));
       },
+      isClaimed: async (id) => holders.has(id),
       close: () => {
         isClosed = true;
         for (const [id, holder] of holders) if (holder === page) holders.delete(id);
       },
-    } satisfies RecordingStore & { close: () => void } as RecordingStore & { ownId?: string; close: () => void };
+    };
     return page;
   }
 }

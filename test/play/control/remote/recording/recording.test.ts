@@ -3,6 +3,8 @@ import type { TimelineEvent } from '../../../../../src/core/timeline/events/even
 import type { ClusterUpdate } from '../../../../../src/play/control/cluster-update.ts';
 import { defaultRunConfig } from '../../../../../src/core/run/run.ts';
 import { RecordingCipher } from '../../../../../src/play/control/remote/recording/recording-format.ts';
+import { noteUsedSecret } from '../../../../../src/play/control/remote/recording/page-secrets.ts';
+import { RecordingList } from '../../../../../src/play/control/remote/recording/recording-list.ts';
 import { RemoteCluster } from '../../../../../src/play/control/remote/remote-cluster.ts';
 import { exportTimeline } from '../../../../../src/play/reports/formats.ts';
 import { Timeline } from '../../../../../src/core/timeline/timeline.ts';
@@ -181,12 +183,13 @@ it('a kill while the page was away is an action, and not the state in which the 
   expect(second.write('markdown')).not.toContain('Before the page attached');
 });
 
-it('a damaged recording is named, and a new one is stored', async () => {
+it('a recording without a readable part is named, and a new one is stored', async () => {
   const { pass, open, browser } = startLesson();
   const first = await open();
   await pass(2_000);
   await first.close();
-  for (const { parts } of browser.stored.values()) parts.set(1, new Uint8Array(99));
+  for (const { parts } of browser.stored.values())
+    for (const number of parts.keys()) parts.set(number, new Uint8Array(99));
   const second = await open();
   await pass(2_000);
   expect(second.notices.map(({ message }) => message)).toEqual([
@@ -196,10 +199,10 @@ it('a damaged recording is named, and a new one is stored', async () => {
 });
 
 it('the recording and the export of a cluster without n1 open again', async () => {
-  const cipher = new RecordingCipher('secret');
+  const cipher = RecordingCipher.derive('secret');
   const config = { ...defaultRunConfig, nodes: 0 };
   const head = { identity: '', config, originUs: 0, untilUs: 0, attachments: 1, nextPart: 1, nextIndex: 0, count: 0 };
-  expect(cipher.openHead(cipher.sealHead(head))).toEqual(head);
+  expect(cipher.openHead(cipher.sealHead(head, false))).toEqual(head);
   const timeline = new Timeline(config);
   timeline.append([
     { atUs: 1, actor: 'cluster', event: { type: 'action', action: { type: 'start-node', node: 'n2' } } },
@@ -209,7 +212,7 @@ it('the recording and the export of a cluster without n1 open again', async () =
   expect(opened.config.nodes).toBe(0);
 });
 
-it('after an hour the old timeline is offered, and after 30 days it is deleted, whatever its token', async () => {
+it('after an hour the old timeline is under Runs, and after 30 days it is deleted, whatever its token', async () => {
   const { pass, open, age, browser } = startLesson(failOver);
   const first = await open();
   await pass(5_000);
@@ -218,8 +221,16 @@ it('after an hour the old timeline is offered, and after 30 days it is deleted, 
   const second = await open();
   await pass(1_000);
   expect(listActions(second.timeline.slice())).not.toContain('kill');
-  expect(second.notices).toMatchObject([{ message: expect.stringMatching(/^A new timeline starts\./) as string }]);
-  expect(listActions(second.notices[0]?.formerTimeline?.slice() ?? [])).toEqual(['kill', 'revive']);
+  expect(second.notices).toMatchObject([
+    { message: expect.stringMatching(/^A new timeline starts\. Runs has/) as string },
+  ]);
+  expect(second.notices[0]?.formerTimeline).toBeUndefined();
+  noteUsedSecret('secret', false);
+  const list = new RecordingList(second.recordings);
+  const { recordings } = await list.read();
+  expect(recordings.map(({ id }) => id)).toEqual([first.recordings.ownId]);
+  const entry = await list.open(recordings[0]?.id ?? '', 'Lesson');
+  expect(listActions(await entry.events())).toEqual(['kill', 'revive']);
   await second.close();
 
   age(29 * 24 * HOUR_MS);
@@ -246,7 +257,7 @@ it('without a token nothing is stored, and a full storage ends only the storing:
   browser.failure = new DOMException('', 'QuotaExceededError');
   await pass(3_000);
   expect(notices.map(({ message }) => message)).toEqual([
-    'The browser’s storage is full. A reload loses the timeline from here on, so save it with Share and export.',
+    'The browser’s storage is full. A reload loses the timeline from here on, so save it with Share and export. To make room, delete recordings in Runs.',
   ]);
   expect(timeline.view.atUs).toBeGreaterThan(4_000_000);
 });

@@ -1,0 +1,94 @@
+import type { NodeId } from '../../../../core/raft/types.ts';
+import type { RunConfig } from '../../../../core/run/run.ts';
+import { nodeIds } from '../../../../core/run/world.ts';
+import type { IndexedEvent } from '../../../../core/timeline/archive/heartbeat-filter.ts';
+import { targetOf } from '../../../../core/timeline/events/event-merge.ts';
+import type { TimelineEvent } from '../../../../core/timeline/events/event.ts';
+import type { PartRange, RecordingHead } from './recording-format.ts';
+
+export const HAS_HOLE =
+  'The browser has lost a part of this timeline. It is a blind spot until the nodes report their whole state again.';
+
+/** The stored parts of a recording by their numbers. Undefined for one that cannot be read. */
+export type OpenedParts = ReadonlyMap<number, readonly IndexedEvent[] | undefined>;
+
+/**
+ * Returns the numbers of the parts that the recording should have.
+ *
+ * A head of 2.0.0 has only the count of its events, and that release left a gap in the numbers for each part of mere heartbeats. If the
+ * count is right, or an unreadable part explains it, no gap is a loss. Otherwise each gap at which events are missing can be one.
+ */
+export function listExpectedParts(head: RecordingHead, parts: OpenedParts): readonly PartRange[] {
+  if (head.partRanges !== undefined) return head.partRanges;
+  const all = [...parts.values()];
+  const isExplained = all.includes(undefined) || all.reduce((sum, part) => sum + (part?.length ?? 0), 0) >= head.count;
+  const indexes = new Set(isExplained ? [] : all.flatMap((part) => part?.map(({ index }) => index) ?? []));
+  const ranges: [number, number][] = [];
+  let nextIndex = 0;
+  for (let number = 0; number < head.nextPart; number += 1) {
+    const part = parts.get(number);
+    if (part !== undefined) nextIndex = findLastIndex(part) + 1;
+    if (!parts.has(number) && (isExplained || indexes.has(nextIndex) || nextIndex === head.nextIndex)) continue;
+    const last = ranges.at(-1);
+    if (last?.[1] === number) last[1] += 1;
+    else ranges.push([number, number + 1]);
+  }
+  return ranges;
+}
+
+/** Returns the index of the last event before each hole, or -1 for a hole at the start. */
+export function findHoles(expected: readonly PartRange[], parts: OpenedParts): ReadonlySet<number> {
+  const holes = new Set<number>();
+  let lastIndex = -1;
+  for (const [from, until] of expected) {
+    for (let number = from; number < until; number += 1) {
+      const part = parts.get(number);
+      if (part === undefined) holes.add(lastIndex);
+      else lastIndex = findLastIndex(part);
+    }
+  }
+  return holes;
+}
+
+function findLastIndex(part: readonly IndexedEvent[]): number {
+  return part.reduce((last, { index }) => Math.max(last, index), -1);
+}
+
+/**
+ * Returns the events with the notes that a page writes when it loses the events of its nodes. They make a blind spot.
+ *
+ * Any node can have changed its term, its log or its role in a hole, and its later events do not say how. So each node stays out of
+ * sight until it reports its whole state, and a note that its stream is on time again is left out. A node that joined in a hole is
+ * added where it first appears.
+ */
+export function markHoles(
+  indexed: readonly IndexedEvent[],
+  holes: ReadonlySet<number>,
+  config: RunConfig,
+): readonly TimelineEvent[] {
+  if (holes.size === 0) return indexed.map(({ timed }) => timed);
+  const events: TimelineEvent[] = [];
+  const known = new Set(nodeIds(config.nodes));
+  const unseen = new Set<NodeId>();
+  const lose = (node: NodeId, atUs: number): void => {
+    unseen.add(node);
+    events.push({ atUs, actor: node, event: { type: 'stream-changed', state: 'lost' } });
+  };
+  if (holes.has(-1)) for (const node of known) lose(node, 0);
+  for (const { index, timed } of indexed) {
+    const { atUs, actor, event } = timed;
+    const node = targetOf(timed);
+    if (event.type === 'action' && event.action.type === 'start-node') known.add(node);
+    else if (node.startsWith('n') && !known.has(node)) {
+      const action = { type: 'start-node', node } as const;
+      events.push({ atUs, actor: 'cluster', event: { type: 'action', action, isInitial: true } });
+      known.add(node);
+      lose(node, atUs);
+    }
+    if (event.type === 'state-report' || event.type === 'started') unseen.delete(actor);
+    if (event.type !== 'stream-changed' || !unseen.has(actor)) events.push(timed);
+    if (event.type === 'node-left') known.delete(actor);
+    if (holes.has(index)) for (const one of known) lose(one, atUs);
+  }
+  return events;
+}

@@ -1,0 +1,124 @@
+import { Ellipsis } from 'lucide-react';
+import { DropdownMenu } from 'radix-ui';
+import { useState } from 'react';
+import { errorMessage } from '../../../core/base/errors.ts';
+import { pluralize } from '../../../core/base/text.ts';
+import type { ListedRecording, RecordingList } from '../../../play/control/remote/recording/recording-list.ts';
+import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
+import { loadRecordings, type useRecordings } from '../../state/use-recordings.ts';
+import { Button, IconButton } from '../../widgets/button.tsx';
+import { describeRecording, nameRecording } from './entry-facts.ts';
+import { findShownRecording, showRecording } from './show-recording.ts';
+
+/** The entries of Runs for the timelines of real clusters. */
+export function RecordingEntries({ recordings, unreadable, problem, refresh }: ReturnType<typeof useRecordings>) {
+  const page = { store: usePlaygroundStore(), actions: useActions() };
+  const shownId = usePlayground(findShownRecording);
+  const [failure, setFailure] = useState<string>();
+  const [openingId, setOpeningId] = useState<string>();
+  const [deleted, setDeleted] = useState<{ readonly name: string; readonly restore: () => Promise<void> }>();
+  const change = (work: (list: RecordingList) => Promise<unknown>): Promise<void> => {
+    setFailure(undefined);
+    return loadRecordings()
+      .then(({ pageList }) => work(pageList))
+      .catch((error: unknown) => setFailure(errorMessage(error)))
+      .then(refresh);
+  };
+  const open = (recording: ListedRecording, isForExport: boolean): void => {
+    setOpeningId(recording.id);
+    void change(async (list) => {
+      const isShown = recording.id === shownId || (await showRecording(page, list, recording));
+      if (isShown && isForExport) page.actions.show('export-events');
+    }).then(() => setOpeningId((id) => (id === recording.id ? undefined : id)));
+  };
+  const remove = (recording: ListedRecording): void =>
+    void change(async (list) =>
+      setDeleted({ name: nameRecording(recording), restore: await list.delete(recording.id) }),
+    );
+  return (
+    <>
+      {(failure ?? problem) !== undefined && (
+        <p className="runs-problem" role="alert">
+          {failure ?? problem}
+        </p>
+      )}
+      {deleted !== undefined && (
+        <p role="status">
+          {`“${deleted.name}” is deleted. `}
+          <Button look="link" onClick={() => void change(() => deleted.restore().then(() => setDeleted(undefined)))}>
+            Undo
+          </Button>
+        </p>
+      )}
+      {recordings.length > 0 && (
+        <ul className="run-tree">
+          {recordings.map((recording) => (
+            <li key={recording.id}>
+              <RecordingRow
+                recording={recording}
+                isShown={recording.id === shownId}
+                isOpening={recording.id === openingId}
+                onOpen={(isForExport) => open(recording, isForExport)}
+                onDelete={() => remove(recording)}
+              />
+            </li>
+          ))}
+        </ul>
+      )}
+      {unreadable.length > 0 && (
+        <p>
+          {`${pluralize(unreadable.length, 'recording')} cannot be read with the invitations that this browser knows. `}
+          <Button
+            look="link"
+            onClick={() => void change((list) => Promise.all(unreadable.map((id) => list.delete(id))))}
+          >
+            Delete
+          </Button>
+        </p>
+      )}
+    </>
+  );
+}
+
+interface RecordingRowProps {
+  readonly recording: ListedRecording;
+  readonly isShown: boolean;
+  readonly isOpening: boolean;
+  readonly onOpen: (isForExport: boolean) => void;
+  readonly onDelete: () => void;
+}
+
+function RecordingRow({ recording, isShown, isOpening, onOpen, onDelete }: RecordingRowProps) {
+  const name = nameRecording(recording);
+  return (
+    <div className="run-row" data-present={isShown ? '' : undefined}>
+      <div className="run-name">
+        <strong>{name}</strong>
+      </div>
+      <div className="run-buttons">
+        {!isShown && (
+          <Button disabled={isOpening} onClick={() => onOpen(false)}>
+            {isOpening ? 'Opening…' : 'Open'}
+          </Button>
+        )}
+        <DropdownMenu.Root modal={false}>
+          <DropdownMenu.Trigger asChild>
+            <IconButton icon={Ellipsis} label={`More for “${name}”`} />
+          </DropdownMenu.Trigger>
+          <DropdownMenu.Portal>
+            <DropdownMenu.Content className="menu" align="end" collisionPadding={8}>
+              <DropdownMenu.Item className="menu-item" onSelect={() => onOpen(true)}>
+                <span className="menu-item-label">Export</span>
+              </DropdownMenu.Item>
+              <DropdownMenu.Item className="menu-item" disabled={isShown} onSelect={onDelete}>
+                <span className="menu-item-label">Delete</span>
+                {isShown && <span className="menu-item-reason">The page shows this recording.</span>}
+              </DropdownMenu.Item>
+            </DropdownMenu.Content>
+          </DropdownMenu.Portal>
+        </DropdownMenu.Root>
+      </div>
+      <span className="note">{`${isShown ? 'Shown now · ' : ''}${describeRecording(recording)}`}</span>
+    </div>
+  );
+}
