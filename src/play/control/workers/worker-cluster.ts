@@ -20,7 +20,7 @@ import type { Resume, SimulatedStart } from './worker-engine.ts';
 import { shouldFastForward } from './jump-costs.ts';
 
 /** With this seed the first election needs one candidate and little time, and so does the one after its leader dies. */
-const DEFAULT_SEED = 77;
+export const DEFAULT_SEED = 77;
 
 /** When the page deletes orphaned databases, in real milliseconds after it was opened. */
 const DELETE_ORPHANS_AFTER_MS = 5_000;

@@ -1,6 +1,7 @@
 import { mapConfig } from '../../../lab/map-config.ts';
 import { RUN_VERSION, type Run } from '../../../core/run/run.ts';
 import { loadChunk } from '../../../play/control/load-chunk.ts';
+import { DEFAULT_SEED } from '../../../play/control/workers/worker-cluster.ts';
 import type { PlaygroundContextValue } from '../../state/hooks.ts';
 import { openPlace, placeInAddress } from '../../state/places.ts';
 import type { LabChoice } from './lab-address.ts';
@@ -18,7 +19,14 @@ export async function startOnMap(page: Page, { name, settings }: LabChoice): Pro
   const { regions } = settings;
   if (regions === undefined) return;
   const config = mapConfig(name, regions, settings);
-  const run: Run = { format: 'whitewater-run', version: RUN_VERSION, seed: 1, config, actions: [], untilUs: 0 };
+  const run: Run = {
+    format: 'whitewater-run',
+    version: RUN_VERSION,
+    seed: DEFAULT_SEED,
+    config,
+    actions: [],
+    untilUs: 0,
+  };
   const { actions } = page;
   const { startBeside } = await loadChunk(import('../../state/runs/links.ts'));
   // These regions are no new choice on the map.
