@@ -32,7 +32,17 @@ import { restoreSpeed, storeSpeed } from './state/stored-speed.ts';
 import { startTheme } from './widgets/theme.ts';
 import { createFrameScheduler } from './state/frame-scheduler.ts';
 import { saveOnChange } from './state/runs/save-on-change.ts';
-import { UNNAMED } from './state/runs/run-titles.ts';
+import { SHARED } from './state/runs/run-titles.ts';
+import {
+  type BesideView,
+  NEW_CLUSTER_VIEW,
+  OWN_VIEW,
+  readStoredView,
+  setView,
+  type StartPage,
+  storeViewsOf,
+  type TabView,
+} from './state/tab-view.ts';
 import { isNewClusterWished } from '../play/control/workers/new-cluster-wish.ts';
 import { takeIsBesideOtherTab } from '../play/control/workers/node-database.ts';
 
@@ -70,10 +80,13 @@ function offerStartOver(): void {
   import('./shell/offer-start-over.ts').then((part) => part.offerStartOver()).catch(reportError);
 }
 
+/** The addresses that ask for a run. */
+const NAMES_RUN = /^#(?:run|rule|file|story)=/;
+
 interface StartOptions {
   readonly real?: AttachedCluster;
-  /** The title of a run that is not the page's own cluster. */
-  readonly opened?: string;
+  /** Set for a run that is not the page's own cluster. */
+  readonly view?: BesideView;
   /** True for the run of a link, which no earlier page has played. */
   readonly isNew?: boolean;
 }
@@ -96,17 +109,20 @@ function start(control: ClusterControl, options: StartOptions = {}): WiredPlaygr
       notify('info', 'Each tab has its own cluster. Your other cluster is in another tab.');
     });
   };
+  const { real, view } = options;
+  setView(control, view ?? OWN_VIEW);
   const playground: WiredPlayground = wirePlayground(control, createFrameScheduler(), {
-    ...options,
+    real,
+    opened: view?.title,
+    openAttempt: async (saved) => (await loadChallengeOpener()).openAttempt(playground, saved),
     createOwn() {
       const own = createWorkerCluster();
       restoreClock(own);
       return own;
     },
   });
-  if (options.real === undefined) restoreClock(control, recall('playing', 'sessionStorage') === 'false');
-  // A challenge stores itself again when the page closes.
-  remember('challenge', '', 'sessionStorage');
+  if (real === undefined) restoreClock(control, recall('playing', 'sessionStorage') === 'false');
+  storeViewsOf(playground.store);
   addEventListener('pagehide', () => {
     const clock = playground.readNextClock();
     if (playground.store.getState().missingRun !== undefined || !hasRun(clock)) return;
@@ -117,12 +133,7 @@ function start(control: ClusterControl, options: StartOptions = {}): WiredPlaygr
   const publish = (shown: RunControl): unknown =>
     Object.assign(globalThis, { whitewater: forScripts(shown, playground.store) });
   publish(control);
-  playground.store.subscribe((now, before) => {
-    if (now.control === before.control) return;
-    publish(now.control);
-    // After a reload the page then shows its own cluster.
-    remember('link', '', 'sessionStorage');
-  });
+  playground.store.subscribe((now, before) => now.control === before.control || publish(now.control));
   saveOnChange(playground);
   /** A link can hold a run or a token. It can also be pasted into the address of an open page. */
   const openLink = (namesFirstRun = false): void => {
@@ -139,7 +150,7 @@ function start(control: ClusterControl, options: StartOptions = {}): WiredPlaygr
   // After Back has closed a dialog, the address is no longer the one of the event.
   addEventListener('hashchange', ({ newURL }) => newURL === location.href && openLink());
   // The cluster that has just started is not the run that such an address asks for.
-  openLink(options.isNew !== true && /^#(?:run|rule|file|story)=/.test(location.hash));
+  openLink(options.isNew !== true && NAMES_RUN.test(location.hash));
   // As a transition it is drawn in short tasks.
   startTransition(() =>
     reactRoot.render(
@@ -205,18 +216,11 @@ async function preloadParts(): Promise<void> {
   }
 }
 
-/**
- * Shows the run in the address, or the challenge from before a reload. The page's own cluster starts when a person goes back to it, or
- * if the run cannot be read.
- */
-async function startLinked(source: 'address' | 'challenge'): Promise<void> {
+/** Lets `open` start the page with a run that it replays. The page's own cluster starts if that run cannot be read. */
+async function startReplayed(open: (startWith: StartPage<WiredPlayground>) => Promise<void>): Promise<void> {
   let playground: WiredPlayground | undefined;
   try {
-    const open =
-      source === 'address'
-        ? (await import('./shell/open-link.ts')).openLink
-        : (await loadChallengeOpener()).resumeChallenge;
-    await open((control, opened) => (playground = start(control, { opened, isNew: true })));
+    await open((control, view) => (playground = start(control, { view, isNew: true })));
   } catch (error) {
     playground ??= start(createWorkerCluster());
     playground.actions.notify('problem', error instanceof Error ? error.message : String(error));
@@ -229,28 +233,38 @@ function startReports(): void {
   actions.attempt(async () => (await loadFileOpener()).followReports(store, actions));
 }
 
-/** Starts a new cluster in place of a link or a challenge that did not open. The page's own cluster stays as it is. */
-function startAnewBeside(): void {
-  for (const key of ['shared-link', 'link-run']) remember(key, '', 'sessionStorage');
-  remember('link', UNNAMED, 'sessionStorage');
-  start(createWorkerCluster('last'), { opened: UNNAMED });
+/** The view from before the reload, unless the person has asked for another. */
+async function chooseFirstView(): Promise<TabView> {
+  const stored = await readStoredView();
+  const { hash } = location;
+  // In place of a link or a challenge that did not open. The page's own cluster stays as it is.
+  if (isNewClusterWished('link')) return NEW_CLUSTER_VIEW;
+  if (stored.type === 'link' && stored.hash === hash) return stored;
+  if (hash.startsWith('#run=')) return { type: 'link', hash, title: SHARED };
+  // Both would open at the same time. The attempt is among the saved runs.
+  return stored.type === 'challenge' && NAMES_RUN.test(hash) ? OWN_VIEW : stored;
+}
+
+async function startView(view: TabView): Promise<void> {
+  switch (view.type) {
+    case 'own':
+      return void start(createWorkerCluster());
+    case 'run':
+      return void start(createWorkerCluster('last'), { view });
+    case 'link':
+      return startReplayed(async (startWith) => (await import('./shell/open-link.ts')).openLinkedRun(startWith, view));
+    case 'challenge':
+      return startReplayed(async (startWith) => (await loadChallengeOpener()).resumeChallenge(startWith, view));
+  }
 }
 
 async function startPage(): Promise<void> {
-  /** The title of the run that this tab had opened before it was reloaded. */
-  const openedBefore = recall('link', 'sessionStorage') ?? '';
   if (isEmbedded()) {
     await (await import('./shell/embed.tsx')).startEmbed(reactRoot);
   } else if (isHostedPage()) await startHosted();
   else if (isServedPage()) await startServed();
   else if (document.querySelector(`meta[name="${REPORT_PAGE_MARK}"]`) !== null) startReports();
-  else if (isNewClusterWished('link')) startAnewBeside();
-  else if (location.hash.startsWith('#run=')) await startLinked('address');
-  else if (recall('challenge', 'sessionStorage') && !location.hash.startsWith('#story=')) {
-    await startLinked('challenge');
-  } else if (recall('shared-link', 'sessionStorage')) await startLinked('address');
-  else if (openedBefore !== '') start(createWorkerCluster('last'), { opened: openedBefore });
-  else start(createWorkerCluster());
+  else await startView(await chooseFirstView());
 }
 
 startPage().catch(fail);

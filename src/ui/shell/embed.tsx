@@ -23,7 +23,7 @@ import {
   useThrottledSelector,
 } from '../state/hooks.ts';
 import { createLink } from '../state/runs/copy-link.ts';
-import { isChangedFrom, showLinked } from '../state/runs/links.ts';
+import { showLinked } from '../state/runs/links.ts';
 import { findWatchStarts } from '../state/runs/watch-starts.ts';
 import { sharedLinkStore } from '../state/shared-link.ts';
 import { Notices } from '../views/notices.tsx';
@@ -33,6 +33,8 @@ import { Stage } from '../views/stage/stage.tsx';
 import { createFrameScheduler } from '../state/frame-scheduler.ts';
 import { findUsualSpeed } from '../../play/control/run/pacer.ts';
 import { configForRegions, regionPresets } from '../../core/run/region-presets.ts';
+import { commonPart } from '../../core/run/common-part.ts';
+import { hasOwnActions } from '../../play/control/run/run-name.ts';
 import type { Run } from '../../core/run/run.ts';
 import './embed.css';
 
@@ -104,6 +106,11 @@ function offerRecordedMoves({ store, actions }: WiredPlayground, run: Run): void
       sharedLinkStore.setState(isChangedFrom(await control.run(), run) ? undefined : link, true),
     );
   });
+}
+
+function isChangedFrom(run: Run, original: Run): boolean {
+  const common = commonPart(run, original);
+  return common === undefined || hasOwnActions({ ...run, actions: run.actions.slice(common.actions) });
 }
 
 function Embed({ parts, onRestart }: { readonly parts: readonly FramePart[]; readonly onRestart: () => void }) {

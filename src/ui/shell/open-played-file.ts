@@ -2,12 +2,11 @@ import { PLAYED_FILE_HEADERS, PLAYED_FILE_PATH } from '../../adapter/protocol/pl
 import { decodeText, NOT_TEXT } from '../../core/base/decode-text.ts';
 import { ClusterError } from '../../play/control/cluster-error.ts';
 import { loadChunk } from '../../play/control/load-chunk.ts';
-import { encodeOwnLink } from '../../play/control/run/run-link.ts';
 import type { ReadRun } from '../../core/run-input/run-file.ts';
 import { openLogs } from '../state/places.ts';
 import type { WiredPlayground } from '../state/playground.ts';
 import { openFile } from '../state/runs/files.ts';
-import { showBeside } from '../state/runs/links.ts';
+import { startBeside } from '../state/runs/links.ts';
 import { loadFileOpener, loadStoryOpener } from './registry.ts';
 
 /** Shows the file of the `whitewater play FILE` that serves this page. A run opens beside the page's own cluster, and `play` starts it. */
@@ -30,9 +29,8 @@ export async function openPlayedFile(
   if (kind !== 'run') return (await loadFileOpener()).openDropped(store, actions, [file], openStory);
   const opened = await (await loadChunk(import('../../play/control/files/open-file.ts'))).readOpenedFile(file);
   if (!('run' in opened)) throw new ClusterError(`${file.name} is not a run.`);
-  const link = encodeOwnLink(opened.run.run);
   return actions.outOfSight(async () => {
-    await showBeside(page, opened.run.run, file.name, link);
+    await startBeside(page, opened.run.run, file.name);
     await play(opened.run);
   });
 }

@@ -5,7 +5,7 @@ import { hasOwnCluster } from '../../play/control/workers/browser-journal.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../state/hooks.ts';
 import { openPlace } from '../state/places.ts';
 import { returnToOwnCluster } from '../state/runs/own-cluster.ts';
-import { QUESTION_RUN, returnToQuestion } from '../state/runs/question-return.ts';
+import { questionOf, returnToQuestion } from '../state/runs/question-return.ts';
 import { sharedLinkStore } from '../state/shared-link.ts';
 import { Button } from '../widgets/button.tsx';
 
@@ -15,21 +15,21 @@ export function TaglineButtons(): ReactNode {
   const shared = useStore(sharedLinkStore);
   // A guest of a hosted cluster has no cluster of its own to go back to. The card of the cluster has Detach.
   const isHosted = usePlayground(({ clock }) => clock.real?.hosted !== undefined);
-  const isQuestion = usePlayground(({ opened }) => opened === QUESTION_RUN) && shared === undefined;
+  const question = usePlayground(questionOf);
   return (
     <>
       {shared !== undefined && <WatchButton fromUs={shared.startUs} />}
-      {isQuestion && (
+      {question !== undefined && (
         <Button
           look="quiet"
           className="header-back"
           icon={ArrowLeft}
-          onClick={() => page.actions.attempt(() => returnToQuestion(page))}
+          onClick={() => page.actions.attempt(() => returnToQuestion(page, question))}
         >
           Back to the question
         </Button>
       )}
-      {!isHosted && <BackButton isSecond={shared !== undefined || isQuestion} />}
+      {!isHosted && <BackButton isSecond={shared !== undefined || question !== undefined} />}
     </>
   );
 }

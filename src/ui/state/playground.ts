@@ -59,10 +59,12 @@ export interface WiredPlayground extends PlaygroundContextValue {
 
 interface PlaygroundOptions {
   /** The first cluster, if it is a real one. */
-  readonly real?: AttachedCluster;
+  readonly real?: AttachedCluster | undefined;
   /** Its title, if it is a run beside the page's own cluster. */
   readonly opened?: string | undefined;
   readonly createOwn?: () => ClusterControl;
+  /** Left out in a playground without challenges. */
+  readonly openAttempt?: PlaygroundActions['openAttempt'];
   /** False if a branch replaces the run before it without saving that. */
   readonly savesRuns?: boolean;
 }
@@ -71,7 +73,7 @@ interface PlaygroundOptions {
 export function wirePlayground(
   control: ClusterControl,
   scheduler: FrameScheduler,
-  { real, opened, createOwn, savesRuns = true }: PlaygroundOptions = {},
+  { real, opened, createOwn, openAttempt, savesRuns = true }: PlaygroundOptions = {},
 ): WiredPlayground {
   const timeline = new Timeline(defaultRunConfig);
   const store = createPlaygroundStore({
@@ -125,6 +127,7 @@ export function wirePlayground(
     ...storeActions,
     clusters,
     show,
+    openAttempt,
     select(selection) {
       // The result is there at once, so this rush only keeps the panels out of the next frame.
       if (store.getState().clock.playing) scheduler.rush()();

@@ -14,6 +14,8 @@ import type { NodeId } from '../../core/raft/types.ts';
 import type { Action, DirectedLink } from '../../core/run/action.ts';
 import type { BranchPoint } from '../../core/timeline/branches/branch.ts';
 import type { Run, RunConfig } from '../../core/run/run.ts';
+import type { ListedRun } from '../../play/control/run/run-list.ts';
+import type { Attempt } from '../../play/control/run/saved-attempts.ts';
 import type { Timeline } from '../../core/timeline/timeline.ts';
 import type { View } from '../../core/timeline/view/view.ts';
 import { isBusy } from '../../core/timeline/view/busy.ts';
@@ -45,6 +47,8 @@ export interface ShownChallenge {
   /** False if its rules allow neither By hand nor holding a message. */
   readonly allowsByHand?: boolean;
   readonly lastMove?: Action | undefined;
+  /** The attempt that the run is, if it is the person's own and begins as the challenge does. */
+  readonly findAttempt: (run: Run) => Attempt | undefined;
   /** Takes the last move back, in place of {@link ClusterControl.undo}. */
   readonly undo: () => Promise<Action | undefined>;
 }
@@ -240,6 +244,8 @@ export interface PlaygroundActions {
     work: (control: ReplacingControl) => Promise<Result>,
     recorded?: Run,
   ) => Promise<Result>;
+  /** Opens a saved attempt with its challenge, beside the page's own cluster. */
+  readonly openAttempt?: ((saved: ListedRun) => Promise<void>) | undefined;
   /** Runs work that can reject, and shows the message of its error as a notice. */
   readonly attempt: (work: () => Promise<unknown>) => void;
   /**

@@ -10,6 +10,7 @@ import {
   goToPlace,
   openPausedPlayground,
   openPlayground,
+  reloadPage,
   runCommand,
   waitForStatus,
 } from '../support/playground.ts';
@@ -154,6 +155,48 @@ it('Runs has the cluster of a closed second tab, and not again after its deletio
   await openSaved(page, /Oslo/);
   await page.evaluate(() => whitewater.play());
   await expect.poll(() => readCity(page)).toBe('Bergen');
+});
+
+it(
+  'Runs has the cluster of the first tab once that is closed, with its keys also just after a reload',
+  slow,
+  async () => {
+    const first = await openPlayground(options);
+    await writeCity(first.page, 'Oslo');
+    await reloadPage(first.page);
+    expect(await readCity(first.page)).toBeUndefined();
+    const { page } = await openPlayground({ ...options, context: first.context });
+    await first.page.close();
+    const returnAndList = () =>
+      page.evaluate(() => dispatchEvent(new Event('focus'))).then(() => listSavedValues(page));
+    await expect.poll(returnAndList).toEqual(['Oslo']);
+    await page.evaluate(() => whitewater.pause());
+    await openSaved(page, /Oslo/);
+    await expect.poll(() => readCity(page)).toBe('Oslo');
+  },
+);
+
+it('a new tab gets the first cluster also while another page reads its journal', slow, async () => {
+  const first = await openPlayground(options);
+  const { context } = first;
+  await writeCity(first.page, 'Oslo');
+  const reader = await context.newPage();
+  await reader.goto(new URL('manual/', first.page.url()).href);
+  await first.page.close();
+  // As a page that lists the closed tabs, but until a new tab waits for it.
+  await reader.evaluate(async () => {
+    const hold = (name: string) =>
+      new Promise<() => void>((held) => void navigator.locks.request(name, () => new Promise<void>(held)));
+    const releases = [await hold('whitewater/slot-1'), await hold('whitewater/slot-1/reader')];
+    const timer = setInterval(async () => {
+      if ((await navigator.locks.query()).pending?.length === 0) return;
+      clearInterval(timer);
+      for (const release of releases) release();
+    }, 20);
+  });
+  const { page } = await openPlayground({ ...options, context });
+  await page.evaluate(() => whitewater.play());
+  await expect.poll(() => readCity(page)).toBe('Oslo');
 });
 
 it('a write that is typed on a focused node harms no node, and Ctrl-Z says what it takes back', slow, async () => {

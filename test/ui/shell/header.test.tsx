@@ -59,6 +59,8 @@ test('the header says that a title is that of a challenge', async () => {
   drawn = await drawScreen(<Header />);
   const { actions, store } = drawn.playground;
   await act(() => actions.clusters.showFile(createSimulatedCluster({ seed: 3 }), 'No leader'));
-  await act(() => store.setState({ challenge: { yaml: '', labels: {}, undo: async () => undefined } }));
+  await act(() =>
+    store.setState({ challenge: { yaml: '', labels: {}, findAttempt: () => undefined, undo: async () => undefined } }),
+  );
   expect(drawn.text('.header-title')).toBe('Challenge: No leader');
 });

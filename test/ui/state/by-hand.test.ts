@@ -79,7 +79,13 @@ describe('The screen by hand', () => {
 
   it('does not recommend the mode in a challenge that forbids it', async () => {
     const { shown, playground } = await PacedPage.open(77);
-    const challenge = { yaml: '', labels: {}, allowsByHand: false, undo: async () => undefined };
+    const challenge = {
+      yaml: '',
+      labels: {},
+      findAttempt: () => undefined,
+      allowsByHand: false,
+      undo: async () => undefined,
+    };
     const answer = runOnPage({ ...shown, challenge }, playground.actions, { type: 'deliver-all' });
     await expect(answer).rejects.toThrow('This challenge is played on the running clock.');
   });

@@ -26,3 +26,14 @@ export function writeItem(storage: WebStorageName, key: string, value: string): 
     return false;
   }
 }
+
+/** Never throws. */
+export function removeItem(storage: WebStorageName, key: string): void {
+  if (isOutdatedPage()) return;
+  unsaved.delete(`${storage}/${key}`);
+  try {
+    globalThis[storage].removeItem(key);
+  } catch {
+    // A storage that is blocked gives no item to a later page either.
+  }
+}

@@ -63,20 +63,15 @@ export function encodeLink(run: Run, shown: Shown = {}): string | undefined {
   return encode(PREFIX, JSON.stringify({ ...shown, run }));
 }
 
-/** As {@link encodeLink}, for a run that stays in this browser, and so can be as long as a link that is read. */
-export function encodeOwnLink(run: Run): string | undefined {
-  return encode(PREFIX, JSON.stringify({ run }), MAX_READ_LENGTH);
-}
-
 /** Encodes the file of a story in the same way. */
 export function encodeStory(yaml: string): string | undefined {
   return encode(STORY_PREFIX, yaml);
 }
 
-function encode(prefix: string, content: string, maxLength = MAX_LINK_LENGTH): string | undefined {
+function encode(prefix: string, content: string): string | undefined {
   if (new TextEncoder().encode(content).length > MAX_LINKED_BYTES) return undefined;
   const link = `${prefix}${packText(content, 'link')}.${VERSION}`;
-  return link.length > maxLength ? undefined : link;
+  return link.length > MAX_LINK_LENGTH ? undefined : link;
 }
 
 /** Why a link cannot be read. */

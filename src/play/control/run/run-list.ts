@@ -19,7 +19,8 @@ export const MAX_SAVED_RUNS = 200;
 /** Where the runs are stored, one record for each, so that several tabs do not overwrite each other's runs. */
 export interface RunRecords {
   entries(): Promise<readonly (readonly [id: string, record: unknown])[]>;
-  /** Replaces one record in one transaction. */
+  get(id: string): Promise<unknown>;
+  /** Replaces one record in one transaction, unless `change` returns undefined. */
   update(id: string, change: (present: unknown) => unknown): Promise<void>;
   delete(id: string): Promise<void>;
 }
@@ -30,6 +31,15 @@ interface Parent {
   readonly untilUs: number;
 }
 
+/** The challenge at which a run is an attempt, and the verdict. */
+export interface SavedAttempt {
+  readonly yaml: string;
+  readonly moves: number;
+  readonly isSolved: boolean;
+  /** Of the run's actions. */
+  readonly digest: string;
+}
+
 export interface ListedRun {
   readonly id: string;
   readonly name: string;
@@ -37,6 +47,7 @@ export interface ListedRun {
   readonly savedMs: number;
   readonly sizeBytes: number;
   readonly parent?: Parent | undefined;
+  readonly attempt?: SavedAttempt | undefined;
   readonly run: Run;
 }
 
@@ -47,10 +58,12 @@ const recordSchema = v.object({
   savedMs: v.number(),
   sizeBytes: v.number(),
   parent: v.optional(v.object({ id, untilUs: v.number() })),
+  attempt: v.optional(v.object({ yaml: v.string(), moves: v.number(), isSolved: v.boolean(), digest: v.string() })),
   run: v.looseObject({ untilUs: v.number(), actions: v.array(v.unknown()), config: v.looseObject({}) }),
 });
 
 type RunRecord = Omit<ListedRun, 'id'>;
+type RunContent = Omit<RunRecord, 'savedMs' | 'sizeBytes'>;
 
 interface RunListOptions {
   readonly records: RunRecords;
@@ -78,19 +91,49 @@ export class RunList {
     return { runs: runs.sort((one, other) => other.savedMs - one.savedMs), damaged };
   }
 
+  async get(key: string): Promise<ListedRun | undefined> {
+    const record = await this.#options.records.get(key);
+    return isRecord(record) ? { id: key, ...record } : undefined;
+  }
+
+  /** Resolves to the saved runs. Rejects if there is no room for another. */
+  async requireRoom(): Promise<readonly ListedRun[]> {
+    const { runs, damaged } = await this.read();
+    if (runs.length + damaged.length >= MAX_SAVED_RUNS) {
+      throw new ClusterError(`${MAX_SAVED_RUNS} runs are saved, and there is no room for more: delete some of them.`);
+    }
+    return runs;
+  }
+
   /** Adds a run, under a name that no other has. Resolves to its id. */
   async add(
     run: Run,
     { name = nameRun(run), parent }: { readonly name?: string | undefined; readonly parent?: Parent } = {},
   ): Promise<string> {
-    const { runs, damaged } = await this.read();
-    if (runs.length + damaged.length >= MAX_SAVED_RUNS) {
-      throw new ClusterError(`${MAX_SAVED_RUNS} runs are saved, and there is no room for more: delete some of them.`);
-    }
+    const unique = makeNameUnique({ name, run }, await this.requireRoom());
     const key = this.#options.createId();
-    const unique = makeNameUnique({ name, run }, runs);
-    await this.#write(key, () => this.#recordOf(run, unique, parent));
+    await this.put(key, () => ({ run, name: unique, parent }));
     return key;
+  }
+
+  /** Replaces the run with that id in one transaction, unless `choose` returns undefined. */
+  async put(key: string, choose: (present: RunRecord | undefined) => RunContent | undefined): Promise<void> {
+    await this.#write(key, (present) => {
+      const content = choose(isRecord(present) ? present : undefined);
+      if (content === undefined) return undefined;
+      return { ...content, savedMs: this.#options.nowMs(), sizeBytes: JSON.stringify(content.run).length };
+    });
+  }
+
+  /** Saves how far a run has come, if it continues the run with that id. Resolves to that run as it was, if it is there. */
+  async extend(key: string, run: Run): Promise<Run | undefined> {
+    const found: { run?: Run | undefined } = {};
+    await this.put(key, (present) => {
+      found.run = present?.run;
+      const isLonger = present !== undefined && !isBeginningOf(run, present.run) && isBeginningOf(present.run, run);
+      return isLonger ? { ...present, run } : undefined;
+    });
+    return found.run;
   }
 
   /**
@@ -98,16 +141,7 @@ export class RunList {
    * was undone, the run becomes a branch of it. `name` is for a run that is not in the list yet. Resolves to its id.
    */
   async save(run: Run, key: string | undefined, name?: string): Promise<string> {
-    const found: { record?: RunRecord } = {};
-    if (key !== undefined) {
-      await this.#write(key, (present) => {
-        if (!isRecord(present)) return present;
-        found.record = present;
-        const isLonger = !isBeginningOf(run, present.run) && isBeginningOf(present.run, run);
-        return isLonger ? this.#recordOf(run, present.name, present.parent) : present;
-      });
-    }
-    const other = found.record?.run;
+    const other = key === undefined ? undefined : await this.extend(key, run);
     if (key === undefined || other === undefined) return this.add(run, { name });
     if (isBeginningOf(run, other) || isBeginningOf(other, run)) return key;
     const common = commonPart(run, other);
@@ -128,11 +162,6 @@ export class RunList {
   async restore({ id: key, ...record }: ListedRun): Promise<void> {
     const name = makeNameUnique(record, (await this.read()).runs);
     await this.#write(key, (present) => present ?? { ...record, name });
-  }
-
-  #recordOf(run: Run, name: string, parent: Parent | undefined): RunRecord {
-    const sizeBytes = JSON.stringify(run).length;
-    return { name, savedMs: this.#options.nowMs(), sizeBytes, parent, run };
   }
 
   async #write(key: string, change: (present: unknown) => unknown): Promise<void> {
@@ -167,6 +196,7 @@ export function openRunList(): RunList {
     (opened ??= canUseIndexedDb().then((canUse) => (canUse ? openStoredRecords() : createMemoryRecords())));
   const records: RunRecords = {
     entries: async () => (await open()).entries(),
+    get: async (id) => (await open()).get(id),
     update: async (id, change) => (await open()).update(id, change),
     delete: async (id) => (await open()).delete(id),
   };
@@ -177,6 +207,7 @@ function openStoredRecords(): RunRecords {
   const store = createStore('whitewater/runs', 'runs');
   return {
     entries: () => readRecords(store),
+    get: (id) => transact(store, 'readonly', (runs) => promisifyRequest<unknown>(runs.get(id))),
     update: (id, change) =>
       transact(store, 'readwrite', async (runs) => {
         const next = change(await promisifyRequest<unknown>(runs.get(id)));
@@ -189,6 +220,7 @@ function openStoredRecords(): RunRecords {
 export function createMemoryRecords(stored = new Map<string, unknown>()): RunRecords {
   return {
     entries: async () => [...stored],
+    get: async (id) => stored.get(id),
     update: async (id, change) => {
       const next = change(stored.get(id));
       // IndexedDB stores a copy too.

@@ -34,6 +34,12 @@ export function hasOwnActions({ actions }: Run): boolean {
   return actions.some(isOwn);
 }
 
+/** Adds a few words in brackets, once. */
+export function nameWithRemark(name: string, remark: string): string {
+  const end = ` (${remark})`;
+  return name.endsWith(end) ? name : `${shorten(name, MAX_STEM_LENGTH - end.length)}${end}`;
+}
+
 function isOwn({ action }: TimedAction): boolean {
   return !isByMachine(action);
 }

@@ -1,10 +1,9 @@
 import type { Run } from '../../../core/run/run.ts';
-import { takeLock } from '../browser/locks.ts';
 import type { SavedRun } from '../run/journal.ts';
 import { openRunList } from '../run/run-list.ts';
 import { continueReplay } from '../run/substitute-run.ts';
 import { BrowserJournal } from './browser-journal.ts';
-import { lockOfSlot } from './node-database.ts';
+import { readIfFree } from './node-database.ts';
 
 /**
  * Empties the journal of a slot. Resolves to a sentence about its run, if it had one. The journal stays as it is if that run
@@ -28,16 +27,12 @@ export async function keepInRuns(saved: SavedRun): Promise<void> {
 }
 
 /** Passes the run of a slot to `keep`, unless a page has that slot. No page can take the slot meanwhile. */
-export async function readFreeSlot(slot: string, keep: (run: Run) => Promise<void>): Promise<void> {
-  const release = await takeLock(lockOfSlot(slot));
-  if (release === undefined) return;
-  try {
+export function readFreeSlot(slot: string, keep: (run: Run) => Promise<void>): Promise<void> {
+  return readIfFree(slot, async () => {
     // The next page with that slot reports a journal that cannot be read.
     const { saved } = await new BrowserJournal(Promise.resolve(slot)).load();
     if (saved !== undefined) await keep(wholeRunOf(saved));
-  } finally {
-    release();
-  }
+  });
 }
 
 /** With the rest of a replay that was in progress. */

@@ -19,9 +19,9 @@ export function hasOwnCluster(): boolean {
   return slotsOfPage.has('slot') || readItem('localStorage', clockKeyOf('slot-1')) !== undefined;
 }
 
-/** The slots of second and further tabs that have had a cluster, apart from this page's own. */
-export function listFurtherSlots(): readonly string[] {
-  const slots = Array.from({ length: MAX_SLOTS - 1 }, (_, place) => `slot-${place + 2}`);
+/** The slots that have had a cluster, apart from this page's own. */
+export function listOtherSlots(): readonly string[] {
+  const slots = Array.from({ length: MAX_SLOTS }, (_, place) => `slot-${place + 1}`);
   return slots.filter(
     (slot) => slot !== slotsOfPage.get('slot') && readItem('localStorage', clockKeyOf(slot)) !== undefined,
   );

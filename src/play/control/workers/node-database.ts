@@ -44,6 +44,8 @@ export function releaseCluster(cluster: string): void {
 
 /** How long a reloaded page waits until its former self releases the slot, in real milliseconds. */
 const RELEASE_TIMEOUT_MS = 2_000;
+/** How long a page waits for another that reads the journal of a closed tab, in real milliseconds. */
+const READER_TIMEOUT_MS = 10_000;
 /** The most open pages of one origin that each keep a cluster. */
 export const MAX_SLOTS = 100;
 
@@ -51,8 +53,25 @@ export const MAX_SLOTS = 100;
 export type SlotKind = 'slot' | 'link';
 
 /** The lock of the page that uses the journal of that slot. */
-export function lockOfSlot(slot: string): string {
+function lockOfSlot(slot: string): string {
   return `whitewater/${slot}`;
+}
+
+/** Does the work while no other page reads the journal of that slot. Resolves to undefined if one still does after a while. */
+async function asOnlyReader<Result>(slot: string, work: () => Promise<Result>): Promise<Result | undefined> {
+  const release = await takeLock(`${lockOfSlot(slot)}/reader`, READER_TIMEOUT_MS);
+  return release && work().finally(release);
+}
+
+/**
+ * Does the work unless a page has that slot, and keeps pages from taking it meanwhile. A page that finds a slot taken tries it again
+ * as the only reader, so it never mistakes this work for an open tab.
+ */
+export async function readIfFree(slot: string, work: () => Promise<void>): Promise<void> {
+  await asOnlyReader(slot, async () => {
+    const release = await takeLock(lockOfSlot(slot));
+    if (release !== undefined) await work().finally(release);
+  });
 }
 
 const taken = new Map<SlotKind, Promise<string>>();
@@ -84,7 +103,9 @@ async function findSlot(kind: SlotKind): Promise<string> {
   const key = `whitewater/${kind}`;
   const own = readItem('sessionStorage', key);
   // Another tab can change the journal of a lost slot, so this page must not write to it again.
-  const take = (slot: string, waitMs = 0): Promise<unknown> => takeLock(lockOfSlot(slot), waitMs, releaseAndReload);
+  const lock = (slot: string, waitMs = 0): Promise<unknown> => takeLock(lockOfSlot(slot), waitMs, releaseAndReload);
+  const take = async (slot: string, waitMs = 0): Promise<unknown> =>
+    (await lock(slot, waitMs)) ?? asOnlyReader(slot, () => lock(slot));
   if (own !== undefined && (await take(own, RELEASE_TIMEOUT_MS)) !== undefined) return own;
   for (let number = 1; number <= MAX_SLOTS; number += 1) {
     const slot = `${kind}-${number}`;

@@ -4,7 +4,7 @@ import { findCommand } from '../../../play/control/commands/catalog.ts';
 import { unformatLines } from '../../../play/control/commands/line-text.ts';
 import { parseBoxLine } from '../../../play/control/commands/typed-line.ts';
 import { usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
-import { recallTypedNames } from '../../state/runs/typed-run-memory.ts';
+import { typedNamesOf } from '../../state/runs/typed-answer.ts';
 import type { Playground } from '../../state/store.ts';
 import { chooseSampleWrite } from '../../views/requests/sample-write.ts';
 import { Button } from '../../widgets/button.tsx';
@@ -122,7 +122,7 @@ export function CommandInput({ runLine, runPasted, clearProblem }: Omit<Commands
 
 /** Names what the line will do. A key can have the name of a command. */
 function nameButton(line: string, playground: Playground): 'Write' | 'Read' | 'Run' {
-  const parsed = parseBoxLine(line, playground.view, recallTypedNames(playground), playground.clock.real?.deviceNames);
+  const parsed = parseBoxLine(line, playground.view, typedNamesOf(playground), playground.clock.real?.deviceNames);
   const command = 'command' in parsed ? parsed.command : undefined;
   if (command?.type === 'operation' && command.operation.type === 'get') return 'Read';
   if (command?.type === 'action') return 'Run';

@@ -11,7 +11,7 @@ import {
 import { isSameData } from '../../../core/run/world.ts';
 import { useActions, useControl, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { pastingStores } from '../../state/runs/pasting.ts';
-import { recallTypedNames } from '../../state/runs/typed-run-memory.ts';
+import { typedNamesOf } from '../../state/runs/typed-answer.ts';
 import { chosenSpeedOf } from '../../state/playback.ts';
 import { runOnPage } from '../../state/run-on-page.ts';
 import type { Playground } from '../../state/store.ts';
@@ -117,7 +117,7 @@ export function useCommands(onRun: (command: Command) => void, hasCaption: boole
           return parseBoxLine(
             line,
             shown.cursor === undefined ? present : shown.view,
-            recallTypedNames(shown),
+            typedNamesOf(shown),
             shown.clock.real?.deviceNames,
           );
         },
@@ -148,7 +148,7 @@ export function useCommands(onRun: (command: Command) => void, hasCaption: boole
     }
     const { view, clock } = store.getState();
     const devices = clock.real?.deviceNames;
-    const parsed = parseBoxLine(line, view, recallTypedNames(store.getState()), devices);
+    const parsed = parseBoxLine(line, view, typedNamesOf(store.getState()), devices);
     latest.current += 1;
     const mine = latest.current;
     const pendingId = findPendingId(view);

@@ -1,7 +1,7 @@
 import { useRef, useState } from 'react';
 import { parseLineInView } from '../../../play/control/commands/parse.ts';
 import { usePlaygroundStore, useThrottledSelector } from '../../state/hooks.ts';
-import { recallTypedNames } from '../../state/runs/typed-run-memory.ts';
+import { typedNamesOf } from '../../state/runs/typed-answer.ts';
 import { type Suggestion, suggestCompletions, suggestStarters } from './suggestions.ts';
 
 export const MAX_HISTORY = 100;
@@ -49,8 +49,7 @@ export function useLineEditing(runLine: (line: string) => boolean): LineEditing 
   const parses = (text: string): boolean => {
     const { view } = store.getState();
     return (
-      'command' in
-      parseLineInView(text, view, recallTypedNames(store.getState()), store.getState().clock.real?.deviceNames)
+      'command' in parseLineInView(text, view, typedNamesOf(store.getState()), store.getState().clock.real?.deviceNames)
     );
   };
   const close = (): void => setEditing((now) => ({ ...now, prefix: undefined, chosenLine: undefined }));

@@ -44,9 +44,9 @@ export function PageStory({
     const run = shown ?? playStory(story).run;
     openPlace('play');
     await actions.outOfSight(async () => {
-      const control = await showBeside({ store, actions }, run, story.title);
+      const control = await showBeside({ store, actions }, run, { type: 'run', title: story.title });
       const notice = await leaveStory(control, atUs ?? run.untilUs);
-      await saveLaterChanges({ store, actions });
+      await saveLaterChanges({ store });
       if (notice !== '') actions.notify('info', notice);
       if (atUs === undefined) await control.play({ staysByHand });
     });

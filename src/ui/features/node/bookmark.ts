@@ -4,7 +4,7 @@ import { type Inspection, inspectionOf } from '../../state/inspection.ts';
 import { closeLink, showBeside, showLinked } from '../../state/runs/links.ts';
 import { endHarmWithRun, offerReturn } from '../../state/runs/show-harm.ts';
 import type { Playground } from '../../state/store.ts';
-import { recall } from '../../widgets/memory.ts';
+import { type TabView, toRunView, viewOf } from '../../state/tab-view.ts';
 
 type Page = Pick<PlaygroundContextValue, 'store' | 'actions'>;
 
@@ -18,18 +18,14 @@ interface Bookmark {
 
 interface BookmarkedRun {
   readonly run: Run;
-  /** Undefined for the page's own cluster. */
-  readonly title: string | undefined;
-  /** The link from which the run was opened, without its `#`. */
-  readonly link: string | undefined;
+  readonly view: TabView;
 }
 
 export async function createBookmark({ store }: Page): Promise<Bookmark> {
-  const { control, opened, maximized, stageChoice, harm, cursor, view, shownUs } = store.getState();
+  const { control, maximized, stageChoice, harm, cursor, view, shownUs } = store.getState();
   const { goBack, node, turn } = inspectionOf(store).getState();
-  const hash = recall('link-run', 'sessionStorage') ?? '';
   return {
-    run: { run: await control.run(), title: opened, link: hash === '' ? undefined : hash.slice(1) },
+    run: { run: await control.run(), view: viewOf(control) },
     screen: { maximized, stageChoice, harm, goBack },
     decision: { node, turn },
     moment: { cursor, view, shownUs },
@@ -48,9 +44,9 @@ export async function openBookmark(page: Page, bookmark: Bookmark): Promise<void
 }
 
 /** The page's own cluster was only paused. A run beside it was replaced by the other run, so it is played again to its end. */
-async function restoreRun(page: Page, { run, title, link }: BookmarkedRun): Promise<void> {
-  if (title === undefined) return closeLink(page.store, page.actions);
-  await showBeside(page, run, title, link);
+async function restoreRun(page: Page, { run, view }: BookmarkedRun): Promise<void> {
+  if (view.type === 'own') return closeLink(page.store, page.actions);
+  await showBeside(page, run, toRunView(view));
   return showLinked(page, { run, moment: { atUs: run.untilUs } });
 }
 

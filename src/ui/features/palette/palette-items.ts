@@ -18,7 +18,7 @@ import { copyLink } from '../../state/runs/copy-link.ts';
 import { openSample, sampleTraces, saveRun } from '../../state/runs/files.ts';
 import { readSharedRun } from '../../state/runs/shared-run.ts';
 import { returnToOwnCluster } from '../../state/runs/own-cluster.ts';
-import { recallTypedNames } from '../../state/runs/typed-run-memory.ts';
+import { typedNamesOf } from '../../state/runs/typed-answer.ts';
 import { canShowMap, chooseStageView } from '../../state/stage-view.ts';
 import { jumpKinds } from '../../state/clock-keys.ts';
 import type {
@@ -410,12 +410,12 @@ function commandItem(group: string, label: string, command: Command, reason?: st
 export function findItems(
   text: string,
   items: readonly PaletteItem[],
-  { view, opened, clock }: Playground,
+  { view, control, clock }: Playground,
   answers: readonly PaletteItem[] = [],
 ): readonly PaletteItem[] {
   const search = text.trim().toLowerCase().replace(/\s+/g, ' ');
   if (search === '') return items.filter(({ reason }) => reason === undefined).slice(0, MAX_LISTED);
-  const parsed = parseLineInView(text, view, recallTypedNames({ opened }), clock.real?.deviceNames);
+  const parsed = parseLineInView(text, view, typedNamesOf({ control }), clock.real?.deviceNames);
   const typed = 'command' in parsed ? typedItem(text.trim(), parsed.command, view) : [];
   const found = items.filter((item) => {
     const name = [item.label, item.group, ...(item.keywords ?? [])].join(' ').toLowerCase();

@@ -6,6 +6,7 @@ import { NO_PROGRAM_RUN } from '../../../exam/browser/program-limits.ts';
 import type { ListedRun } from '../../../play/control/run/run-list.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { lazyPart } from '../../state/lazy-part.tsx';
+import { openSavedRun } from '../../state/runs/open-saved.ts';
 import { savedRunsOf, type SavedRuns } from '../../state/runs/saved-runs.ts';
 import { pluralize, secondsOf } from '../../../core/base/text.ts';
 import { errorMessage } from '../../../core/base/errors.ts';
@@ -214,7 +215,7 @@ function RunRow({ run, isPresent, change, onDeleted, counterpart, onCompare }: R
         )}
       </div>
       <div className="run-buttons">
-        {!isPresent && <Button onClick={() => change(() => saved.open(run))}>Open</Button>}
+        {!isPresent && <Button onClick={() => change(() => openSavedRun({ store, actions }, run))}>Open</Button>}
         <Button
           look="quiet"
           icon={Columns2}

@@ -5,14 +5,12 @@ import { openLogs } from '../../state/places.ts';
 import { Button } from '../../widgets/button.tsx';
 import { GuideCard } from '../../widgets/guide-card.tsx';
 import { Translatable } from '../../widgets/translatable.tsx';
-import { recallTypedRun } from '../../state/runs/typed-run-memory.ts';
+import { typedAnswerOf } from '../../state/runs/typed-answer.ts';
 import './typed-logs-card.css';
 
 /** Says which answer the run in Play shows, and leads back to its logs. */
 export function TypedLogsCard() {
-  // Another run has another timeline.
-  usePlayground(({ liveTimeline }) => liveTimeline);
-  const typed = recallTypedRun();
+  const typed = usePlayground(typedAnswerOf);
   if (typed === undefined) return null;
   return (
     <GuideCard

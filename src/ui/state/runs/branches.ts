@@ -22,9 +22,10 @@ export async function startBranch(
   point: BranchPoint,
   purpose?: Action,
 ): Promise<void> {
-  const { clock, timeline } = store.getState();
+  const { clock, timeline, challenge } = store.getState();
   const control = cluster();
-  if (clock.program === undefined && savesRuns) {
+  // A challenge saves its attempts by its own rule.
+  if (clock.program === undefined && challenge === undefined && savesRuns) {
     await savedRunsOf(store, actions).branch(point, purpose);
     return;
   }

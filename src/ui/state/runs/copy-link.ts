@@ -84,10 +84,9 @@ function showInAddress(link: string, store: PlaygroundStore, { notify }: Pick<Pl
 /** The name of the saved run or branch that the page shows, if it has one. */
 export async function nameOfRun(store: PlaygroundStore, actions: PlaygroundActions): Promise<string | undefined> {
   const { opened } = store.getState();
-  const saved = savedRunsOf(store, actions);
-  const { runs } = saved.presentId === undefined ? { runs: [] } : await saved.list.read();
-  const name = runs.find(({ id }) => id === saved.presentId)?.name ?? opened;
-  return nameInTitle(name);
+  const { list, continuedId } = savedRunsOf(store, actions);
+  const saved = continuedId === undefined ? undefined : await list.get(continuedId);
+  return nameInTitle(saved?.name ?? opened);
 }
 
 /** The part after the `#` of a link to what the screen shows. Resolves to undefined if it is too long. */

@@ -1,15 +1,15 @@
-import { decodeLink, encodeOwnLink, type LinkedRun } from '../../../play/control/run/run-link.ts';
+import { digestActions } from '../../../play/control/run/run-digest.ts';
+import type { LinkedRun } from '../../../play/control/run/run-link.ts';
 import type { Playground, PlaygroundActions, PlaygroundStore } from '../store.ts';
 import { placementOf } from '../stage-view.ts';
-import { recall, remember } from '../../widgets/memory.ts';
-import { hasOwnActions } from '../../../play/control/run/run-name.ts';
-import { commonPart } from '../../../core/run/common-part.ts';
+import { type BesideView, type RunView, setView, viewOf } from '../tab-view.ts';
 import type { Run } from '../../../core/run/run.ts';
 import { presentRunOf, savedRunsOf } from './saved-runs.ts';
 import type { ClusterControl } from '../../../play/control/cluster-control.ts';
 import { createWorkerCluster } from '../../../play/control/workers/worker-cluster.ts';
 import type { PlaygroundContextValue } from '../hooks.ts';
 
+type Page = Pick<PlaygroundContextValue, 'store' | 'actions'>;
 type SavingActions = Parameters<typeof savedRunsOf>[1];
 
 /** This panel lists the runs in the sender's browser, so a link opens it only if it was maximised. */
@@ -17,7 +17,7 @@ const OWN_PANEL = 'runs';
 
 /** Plays the run that the page has just opened to the moment of the link, or from its start if the link has none. Call it out of sight. */
 export async function showLinked(
-  { store, actions }: Pick<PlaygroundContextValue, 'store' | 'actions'>,
+  { store, actions }: Page,
   { run, remark, moment, panels, maximized, stage }: LinkedRun,
 ): Promise<void> {
   const { control } = store.getState();
@@ -81,38 +81,15 @@ export async function leaveLink(store: PlaygroundStore, actions: SavingActions):
   }
 }
 
-/** Saves the run from a link if a person has changed it. Resolves to true if that was so. */
+/** As {@link SavedRuns.saveChanges}, for a page that is about to show something else. */
 export async function saveChanges(store: PlaygroundStore, actions: SavingActions): Promise<boolean> {
-  const { control } = store.getState();
   // A jump can take for ever, and a person can change nothing meanwhile.
-  const isBusy = presentRunOf(control)?.clock.busy !== undefined;
-  if (isBusy || !hasChanged(await control.run())) return false;
-  await savedRunsOf(store, actions).savePresent();
-  return true;
+  const isBusy = presentRunOf(store.getState().control)?.clock.busy !== undefined;
+  return !isBusy && savedRunsOf(store, actions).saveChanges();
 }
 
-/** True if the run differs from that of the link by what a person did. */
-export function hasChanged(run: Run): boolean {
-  const linked = decodeLink(recall('link-run', 'sessionStorage') ?? '');
-  // Other runs beside the page's own cluster are not from a link.
-  return linked !== undefined && !('error' in linked) && isChangedFrom(run, linked.run);
-}
-
-export function isChangedFrom(run: Run, original: Run): boolean {
-  const common = commonPart(run, original);
-  return common === undefined || hasOwnActions({ ...run, actions: run.actions.slice(common.actions) });
-}
-
-/**
- * Shows a run beside the page's own cluster, which is only paused. Its clock does not run yet.
- * `link` is that of the run, without its `#`. With it, a person's changes to the run are saved.
- */
-export async function showBeside(
-  { store, actions }: Pick<PlaygroundContextValue, 'store' | 'actions'>,
-  run: Run,
-  title: string,
-  link?: string,
-): Promise<ClusterControl> {
+/** Shows a run beside the page's own cluster, which is only paused. Its clock does not run yet. */
+export async function showBeside({ store, actions }: Page, run: Run, view: BesideView): Promise<ClusterControl> {
   const { opened, control } = store.getState();
   if (opened !== undefined) {
     await saveChanges(store, actions);
@@ -120,31 +97,27 @@ export async function showBeside(
     await control.dispose();
   }
   const next = createWorkerCluster(run);
-  await actions.clusters.showFile(next, title);
-  // A reload of this tab restores the run instead of the page's own cluster.
-  remember('link', title, 'sessionStorage');
-  remember('link-run', link === undefined ? '' : `#${link}`, 'sessionStorage');
+  setView(next, view);
+  await actions.clusters.showFile(next, view.title);
   return next;
 }
 
-/** As {@link showBeside}, for a run that the page has made and a person can change. Resolves when its cluster has started. */
+/** As {@link showBeside}, for a run that needs no preparation. Resolves when its cluster has started. */
 export async function startBeside(
-  page: Pick<PlaygroundContextValue, 'store' | 'actions'>,
+  page: Page,
   run: Run,
   title: string,
+  details?: Pick<RunView, 'question' | 'savedId'>,
 ): Promise<ClusterControl> {
-  const control = await showBeside(page, run, title, encodeOwnLink(run));
-  // Only a cluster that has started has a slot, to which the saved run belongs.
+  const control = await showBeside(page, run, { type: 'run', title, original: digestActions(run), ...details });
   await control.status();
-  savedRunsOf(page.store, page.actions).startAnew();
   return control;
 }
 
 /** Saves what a person changes from now on in the run beside the page's own cluster. */
-export async function saveLaterChanges({
-  store,
-  actions,
-}: Pick<PlaygroundContextValue, 'store' | 'actions'>): Promise<void> {
-  remember('link-run', `#${encodeOwnLink(await store.getState().control.run()) ?? ''}`, 'sessionStorage');
-  savedRunsOf(store, actions).startAnew();
+export async function saveLaterChanges({ store }: Pick<Page, 'store'>): Promise<void> {
+  const { control } = store.getState();
+  const run = await (control.wholeRun?.() ?? control.run());
+  const view = viewOf(control);
+  if (view.type !== 'own') setView(control, { ...view, original: digestActions(run) });
 }

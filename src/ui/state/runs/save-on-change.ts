@@ -11,13 +11,20 @@ export function saveOnChange({ store, actions }: Pick<PlaygroundContextValue, 's
     const marks = listMarksOfWork(playground);
     if (marks.every((mark, place) => mark === saved[place])) return;
     saved = marks;
-    actions.attempt(async () => (await loadChunk(import('./links.ts'))).saveChanges(store, actions));
+    actions.attempt(async () => {
+      const { savedRunsOf } = await loadChunk(import('./saved-runs.ts'));
+      await savedRunsOf(store, actions).saveChanges();
+    });
   });
 }
 
-/** One of these changes with each fault, with each request of the person, and with the outcome of the last one. */
-function listMarksOfWork({ clock: { lastAction }, liveTimeline: { outline, view } }: Playground): readonly unknown[] {
+/** One of these changes with each fault, with each request of the person, with the outcome of the last one, and with a win. */
+function listMarksOfWork({
+  clock: { lastAction },
+  liveTimeline: { outline, view },
+  challenge,
+}: Playground): readonly unknown[] {
   const requestId = lastAction?.type === 'request' ? lastAction.requestId : undefined;
   const request = requestId === undefined ? undefined : view.requests.findLast((one) => one.requestId === requestId);
-  return [outline.actions.length, lastAction, request?.outcome?.type];
+  return [outline.actions.length, lastAction, request?.outcome?.type, challenge?.win];
 }

@@ -4,7 +4,9 @@ import type { ClusterUpdate } from '../../../play/control/cluster-update.ts';
 import { hasRun } from '../../../play/control/clock-status.ts';
 import type { ReplacingControl, RunControl } from '../../../play/control/run-control.ts';
 import { type ListedRun, openRunList, requireRun, type RunList } from '../../../play/control/run/run-list.ts';
-import { hasOwnActions } from '../../../play/control/run/run-name.ts';
+import { digestActions } from '../../../play/control/run/run-digest.ts';
+import { hasOwnActions, nameRun, nameWithRemark } from '../../../play/control/run/run-name.ts';
+import { saveAttempt } from '../../../play/control/run/saved-attempts.ts';
 import { slotsOfPage } from '../../../play/control/workers/node-database.ts';
 import {
   branchFrom,
@@ -15,13 +17,13 @@ import {
   nameBranch,
 } from '../../../core/timeline/branches/branch.ts';
 import type { Action } from '../../../core/run/action.ts';
-import { type Run, RUN_TIME_LIMIT } from '../../../core/run/run.ts';
+import type { Run } from '../../../core/run/run.ts';
 import type { Timeline } from '../../../core/timeline/timeline.ts';
-import type { PlaygroundActions, PlaygroundStore } from '../store.ts';
-import { remember } from '../../widgets/memory.ts';
+import type { Playground, PlaygroundActions, PlaygroundStore } from '../store.ts';
+import { NEW_CLUSTER_VIEW, setView, viewOf } from '../tab-view.ts';
 import { errorMessage } from '../../../core/base/errors.ts';
-import { saveClosedTabs, savedRunOf } from './slot-runs.ts';
-import { nameInTitle, UNNAMED } from './run-titles.ts';
+import { saveClosedTabs, type SavedRunRef, savedRunOf } from './slot-runs.ts';
+import { nameInTitle } from './run-titles.ts';
 
 /** The number of events before a branch that are compared with its parent. An earlier difference changes these, too. */
 const COMPARED_EVENTS = 2_000;
@@ -32,8 +34,8 @@ interface SavedRunsOptions {
   readonly store: PlaygroundStore;
   readonly actions: UsedActions;
   readonly list?: RunList;
-  /** Remembers the saved run that the page shows. */
-  readonly present?: { id: string | undefined };
+  /** Remembers the saved run that the page's own cluster continues. */
+  readonly own?: SavedRunRef;
 }
 
 /** The saved runs, and the one that the page shows. Each method that shows another run first saves the present one. */
@@ -42,19 +44,24 @@ export class SavedRuns {
   readonly #options: SavedRunsOptions;
   /** Settles when all work so far is done. */
   #idle: Promise<unknown> = Promise.resolve();
+  /** A saved run with actions that the page does not show, after Undo or because another tab has continued it. */
+  #longerId: string | undefined;
 
   constructor(options: SavedRunsOptions) {
     this.#options = options;
     this.list = options.list ?? openRunList();
   }
 
+  /** The saved run that the page shows with all its actions, as of the last save. Each other one can be opened. */
   get presentId(): string | undefined {
-    return this.#present.id;
+    const view = viewOf(this.#control);
+    if (view.type === 'challenge' && view.attemptId !== undefined) return view.attemptId;
+    return this.continuedId === this.#longerId ? undefined : this.continuedId;
   }
 
-  /** The page shows a run that is no continuation of a saved one. */
-  startAnew(): void {
-    this.#present.id = undefined;
+  /** The saved run from which the run shown takes its name. */
+  get continuedId(): string | undefined {
+    return hasRun(this.#options.store.getState().clock) ? this.#present.id : undefined;
   }
 
   /** Resolves to true if a run other than the present one is saved, once all work so far is done. */
@@ -62,11 +69,11 @@ export class SavedRuns {
     return this.#exclusive(async () => {
       // The panel of the runs reports a failure, and a person makes room there.
       await saveClosedTabs(this.list).catch(() => undefined);
-      return (await this.list.read()).runs.some(({ id }) => id !== this.#present.id);
+      return (await this.list.read()).runs.some(({ id }) => id !== this.presentId);
     });
   }
 
-  /** Saves the clusters of further tabs that have been closed, because a new page restores only that of the first tab. */
+  /** Saves the clusters of tabs that have been closed, because a new page restores only one of them. */
   saveClosedTabs(): Promise<void> {
     return this.#exclusive(() => saveClosedTabs(this.list));
   }
@@ -74,6 +81,15 @@ export class SavedRuns {
   /** Saves how far the present run has come, if the page shows a run of its own. */
   savePresent(): Promise<void> {
     return this.#exclusive(() => this.#savePresent());
+  }
+
+  /**
+   * Saves the run beside the page's own cluster if a person has changed it. Resolves to true if a saved run has these changes. Once its
+   * tab is closed, nothing else leads to them.
+   */
+  saveChanges(): Promise<boolean> {
+    const shown = this.#options.store.getState();
+    return this.#exclusive(() => this.#saveChanges(shown));
   }
 
   /**
@@ -86,10 +102,13 @@ export class SavedRuns {
       if (run !== undefined && (this.#present.id !== undefined || hasOwnActions(run))) await this.#savePresent();
       const result = await work(this.#control);
       this.#present.id = undefined;
-      if (this.#options.store.getState().opened !== undefined) {
-        // The title was that of the run before.
-        this.#options.store.setState({ opened: UNNAMED });
-        remember('link', UNNAMED, 'sessionStorage');
+      const view = viewOf(this.#control);
+      if (view.type !== 'own') {
+        // The title was that of the run before. The card of a challenge stays, and says that the new run does not count.
+        const { title, original } = NEW_CLUSTER_VIEW;
+        const next = view.type === 'challenge' ? { ...view, title, original, isFromLink: undefined } : NEW_CLUSTER_VIEW;
+        setView(this.#control, next);
+        this.#options.store.setState({ opened: title });
       }
       if (recorded !== undefined && hasOwnActions(recorded)) {
         // Without the browser's storage, the person still has the file or the link.
@@ -99,20 +118,20 @@ export class SavedRuns {
     });
   }
 
-  /** Shows a saved run at its end. */
+  /** Shows a saved run at its end, in place of the page's own cluster. */
   open(saved: ListedRun): Promise<void> {
     return this.#exclusive(async () => {
-      const run = requireRun(saved);
+      requireRun(saved);
       await this.#savePresent();
       if (this.#isFileShown) {
         await this.#options.actions.clusters.closeFile();
         await this.#savePresent();
       }
-      await this.#control.load(run, { atMs: run.untilUs / 1_000 });
+      // The entry of the page's own cluster can have come further just now.
+      const latest = requireRun((await this.list.get(saved.id)) ?? saved);
+      await this.#control.load(latest, { atMs: latest.untilUs / 1_000 });
       this.#present.id = saved.id;
-      if (run.untilUs < saved.run.untilUs) {
-        this.#options.actions.notify('info', `The saved run is shown only up to ${RUN_TIME_LIMIT}.`);
-      }
+      this.#longerId = undefined;
     });
   }
 
@@ -123,8 +142,7 @@ export class SavedRuns {
       const run = await this.#control.run();
       const branch = branchFrom(run, timeline, point);
       if ('error' in branch) throw new ClusterError(branch.error);
-      const parent = await this.list.save(run, this.#present.id, this.#title);
-      this.#present.id = parent;
+      const parent = await this.#save(this.#control, run);
       const name = nameBranch(timeline, point, branch.fromUs, purpose);
       const id = await this.list.add(branch.run, { name, parent: { id: parent, untilUs: branch.fromUs } });
       try {
@@ -168,20 +186,28 @@ export class SavedRuns {
 
   /** Returns the id of the saved run, which can be there already. */
   async #keep(recorded: Run): Promise<string> {
-    const known = (await this.list.read()).runs.find(({ run }) => isBeginningOf(recorded, run));
+    const known = (await this.list.read()).runs.find(
+      ({ run, attempt }) => attempt === undefined && isBeginningOf(recorded, run),
+    );
     return known?.id ?? this.list.add(recorded);
   }
 
-  get #present(): { id: string | undefined } {
-    const { opened } = this.#options.store.getState();
-    const kind = opened === undefined ? 'slot' : 'link';
-    return this.#options.present ?? savedRunOf(slotsOfPage.get(kind) ?? kind);
+  get #present(): SavedRunRef {
+    return this.#refOf(this.#control);
   }
 
-  /** The name of the run that the page shows beside its own cluster, if it has one. */
-  get #title(): string | undefined {
-    const { opened } = this.#options.store.getState();
-    return nameInTitle(opened);
+  #refOf(control: RunControl): SavedRunRef {
+    if (viewOf(control).type === 'own') return this.#options.own ?? savedRunOf(slotsOfPage.get('slot') ?? 'slot');
+    return {
+      get id() {
+        const view = viewOf(control);
+        return view.type === 'own' ? undefined : view.savedId;
+      },
+      set id(savedId) {
+        const view = viewOf(control);
+        if (view.type !== 'own' && view.savedId !== savedId) setView(control, { ...view, savedId });
+      },
+    };
   }
 
   /** True if the page shows an opened file, a program or a run from a link beside its own cluster. */
@@ -201,9 +227,57 @@ export class SavedRuns {
   }
 
   async #savePresent(): Promise<void> {
+    const shown = this.#options.store.getState();
+    const { control } = shown;
+    // A challenge has no entries for its start, its solution or another person's link.
+    if (viewOf(control).type === 'challenge') return void (await this.#saveChanges(shown));
     const run = await this.#presentRun();
     if (run === undefined) return;
-    this.#present.id = await this.list.save(run, this.#present.id, this.#title);
+    const id = await this.#save(control, run);
+    const [saved, whole] = await Promise.all([this.list.get(id), control.wholeRun?.() ?? run]);
+    this.#longerId = saved !== undefined && saved.run.actions.length > whole.actions.length ? id : undefined;
+  }
+
+  /**
+   * A person's action ends a replay, so a run that is still being replayed has no changes. After that, it is changed if its actions
+   * differ from the original's. Undo alone adds no entry.
+   */
+  async #saveChanges({ control, challenge }: Playground): Promise<boolean> {
+    if (viewOf(control).type === 'own') return false;
+    const run = await control.run();
+    const [view, clock] = [viewOf(control), presentRunOf(control)?.clock];
+    if (view.type === 'own' || view.original === undefined || clock === undefined) return false;
+    if (clock.replay !== undefined) return false;
+    const { original } = view;
+    const isUndone = clock.redoable !== undefined;
+    if (view.type === 'challenge') {
+      if (challenge === undefined) return false;
+      const attempt = challenge.findAttempt(run);
+      const state = attempt && (await saveAttempt(this.list, run, attempt, { ...view, original }, isUndone));
+      const now = viewOf(control);
+      if (now.type === 'challenge') setView(control, { ...now, attemptId: undefined, ...state });
+      if (state !== undefined) return state.attemptId !== undefined;
+    }
+    if (!hasOwnActions(run) || digestActions(run) === original || (isUndone && view.savedId === undefined))
+      return false;
+    await this.#save(control, run);
+    return true;
+  }
+
+  /** Resolves to the id of the saved run. */
+  async #save(control: RunControl, run: Run): Promise<string> {
+    const [ref, view] = [this.#refOf(control), viewOf(control)];
+    const name = view.type === 'own' ? undefined : nameInTitle(view.title);
+    // A link can come from this browser, which then has a run of the same name.
+    const isFromLink = view.type !== 'own' && view.isFromLink === true;
+    const id = await this.list.save(
+      run,
+      ref.id,
+      isFromLink ? nameWithRemark(name ?? nameRun(run), 'from a link') : name,
+    );
+    ref.id = id;
+    ref.noteSaved?.(run);
+    return id;
   }
 
   /** The nodes of the branch must have done the same as those of its parent, event for event. */

@@ -1,35 +1,50 @@
 import { isByMachine } from '../../../core/run/action.ts';
+import type { Run } from '../../../core/run/run.ts';
 import { loadChunk } from '../../../play/control/load-chunk.ts';
 import type { RunList } from '../../../play/control/run/run-list.ts';
-import { listFurtherSlots } from '../../../play/control/workers/browser-journal.ts';
+import { hasOwnActions } from '../../../play/control/run/run-name.ts';
+import { listOtherSlots } from '../../../play/control/workers/browser-journal.ts';
 import { recall, remember } from '../../widgets/memory.ts';
 
+/** The saved run that a cluster continues. */
+export interface SavedRunRef {
+  id: string | undefined;
+  /** Notes that the run is saved with these actions. */
+  noteSaved?(run: Run): void;
+}
+
 /** Remembers which saved run the cluster of a slot continues. A later page with the same slot restores the same cluster. */
-export function savedRunOf(slot: string): { id: string | undefined } {
-  const key = `saved-run/${slot}`;
+export function savedRunOf(slot: string): Required<SavedRunRef> & { isSaved(run: Run): boolean } {
+  const [idKey, stateKey] = [`saved-run/${slot}`, `saved-slot/${slot}`];
   return {
     get id() {
-      const id = recall(key);
+      const id = recall(idKey);
       return id === '' ? undefined : id;
     },
     set id(id) {
-      remember(key, id ?? '');
+      remember(idKey, id ?? '');
     },
+    noteSaved: (run) => void remember(stateKey, stateOf(run)),
+    isSaved: (run) => recall(stateKey) === stateOf(run),
   };
 }
 
-/** Saves the run of each further tab that is closed, if a person did something in it. The next such tab still restores its cluster. */
+function stateOf({ seed, actions }: Run): string {
+  const own = actions.filter(({ action }) => !isByMachine(action));
+  return `${seed} ${own.length} ${own.at(-1)?.atUs}`;
+}
+
+/** Saves the run of each closed tab, if a person did something in it. The next tab with its slot still restores its cluster. */
 export async function saveClosedTabs(list: RunList): Promise<void> {
-  for (const slot of listFurtherSlots()) {
+  for (const slot of listOtherSlots()) {
     const { readFreeSlot } = await loadChunk(import('../../../play/control/workers/abandoned-run.ts'));
     await readFreeSlot(slot, async (run) => {
-      const own = run.actions.filter(({ action }) => !isByMachine(action));
-      // A run that a person has deleted from the list returns only with further actions.
-      const [key, state] = [`saved-slot/${slot}`, `${run.seed} ${own.length} ${own.at(-1)?.atUs}`];
-      if (own.length === 0 || recall(key) === state) return;
+      if (!hasOwnActions(run)) return;
       const saved = savedRunOf(slot);
-      saved.id = await list.save(run, saved.id);
-      remember(key, state);
+      // A run that a person has deleted from the list returns only with further actions.
+      if (!saved.isSaved(run)) saved.id = await list.save(run, saved.id);
+      else if (saved.id !== undefined) await list.extend(saved.id, run);
+      saved.noteSaved(run);
     });
   }
 }

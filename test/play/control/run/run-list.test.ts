@@ -123,7 +123,12 @@ describe('The list of saved runs', () => {
   it('says in one sentence that the storage is full', async () => {
     const full = new DOMException('No space left.', 'QuotaExceededError');
     const list = new RunList({
-      records: { entries: async () => [], update: () => Promise.reject(full), delete: async () => undefined },
+      records: {
+        entries: async () => [],
+        get: async () => undefined,
+        update: () => Promise.reject(full),
+        delete: async () => undefined,
+      },
       nowMs: () => 0,
       createId: () => 'x',
     });

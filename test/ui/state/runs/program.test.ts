@@ -42,7 +42,7 @@ it('the run of a program branches, but is never saved, and the own cluster stays
   actions.act({ type: 'kill', node: 'n1' });
   const { nodes, clock } = await actions.whenShown(() => program.status());
   expect([nodes[0]?.status, clock.nowUs <= 300_001]).toEqual(['down', true]);
-  await new SavedRuns({ store, list, actions, present: { id: undefined } }).savePresent();
+  await new SavedRuns({ store, list, actions, own: { id: undefined } }).savePresent();
   expect((await list.read()).runs).toEqual([]);
   await returnToOwnCluster(store, actions);
   expect(shown().control).toBe(own);

@@ -1,7 +1,10 @@
+import { hash } from 'node:crypto';
 import { expect, it } from 'vitest';
 import { wirePlayground } from '../../../../src/ui/state/playground.ts';
 import { UNNAMED } from '../../../../src/ui/state/runs/run-titles.ts';
 import { SavedRuns } from '../../../../src/ui/state/runs/saved-runs.ts';
+import { setView } from '../../../../src/ui/state/tab-view.ts';
+import { digestActions } from '../../../../src/play/control/run/run-digest.ts';
 import { branchOffers } from '../../../../src/ui/views/actions/branch-items.tsx';
 import { memoryRuns } from '../../../support/memory-runs.ts';
 import { createSimulatedCluster } from '../../../support/simulated-cluster.ts';
@@ -20,7 +23,7 @@ function open() {
   const saved = new SavedRuns({
     store,
     list,
-    present: { id: undefined },
+    own: { id: undefined },
     actions: { ...actions, notify: (_, text) => notices.push(text) },
   });
   return { control, store, saved, list, notices, frame: () => asked.shift()?.(0) };
@@ -93,6 +96,7 @@ it('a recorded run is saved whole, also if a person leaves or changes it before 
 it('a new cluster beside the own one does not keep the title of the run from a link', async () => {
   const { control, store, saved, list } = open();
   await control.advanceTo(100);
+  setView(control, { type: 'run', title: 'My colleague’s run' });
   store.setState({ opened: 'My colleague’s run' });
   await control.kill('n2');
   await saved.replace(() => control.reset({ seed: 5 }));
@@ -117,4 +121,43 @@ it('Undo of the first action of a branch leaves only the run before it, and Redo
   expect(await readList()).toEqual([1, '5 nodes, seed 77']);
   await control.redo();
   expect(await readList()).toEqual([2, expect.stringMatching(/^Branch at 0\.400/)]);
+});
+
+it('a run beside the cluster is saved once a person changes it, at any size, under a name that tells of its link', async () => {
+  const { control, saved, list } = open();
+  await control.advanceTo(400);
+  for (let count = 0; count < 30; count += 1) {
+    const value = hash('shake256', String(count), { outputLength: 2_000 });
+    void control.set(`k${count}`, value).catch(() => undefined);
+  }
+  await control.kill('n2');
+  setView(control, { type: 'run', title: 'Large', original: digestActions(await control.run()), isFromLink: true });
+  await control.advanceTo(500);
+  expect(await saved.saveChanges()).toBe(false);
+  await control.takeBack();
+  expect(await saved.saveChanges()).toBe(false);
+  await control.kill('n3');
+  expect(await saved.saveChanges()).toBe(true);
+  await control.kill('n4');
+  expect(await saved.saveChanges()).toBe(true);
+  expect((await list.read()).runs).toMatchObject([{ name: 'Large (from a link)', run: await control.run() }]);
+});
+
+it('an entry counts as shown only while the page shows all its actions', async () => {
+  const { control, store, saved, list } = open();
+  await control.kill('n2');
+  await saved.savePresent();
+  const id = saved.presentId;
+  expect(id).toBeDefined();
+
+  const { clock } = store.getState();
+  store.setState({ clock: { ...clock, program: { name: 'My Raft' } as never } });
+  expect(saved.presentId).toBeUndefined();
+  store.setState({ clock });
+
+  const run = await control.run();
+  const inOtherTab = { atUs: 1_000, action: { type: 'kill', node: 'n3' } } as const;
+  await list.save({ ...run, actions: [...run.actions, inOtherTab], untilUs: 1_000 }, id);
+  await saved.savePresent();
+  expect(saved.presentId).toBeUndefined();
 });

@@ -16,7 +16,7 @@ function listPossible(dueUs: number, allowsByHand: boolean): readonly string[] {
     message: { type: 'named', name: 'Ping', term: 1 },
   };
   const { view } = new Timeline(defaultRunConfig);
-  const challenge = { yaml: '', labels: {}, allowsByHand, undo: async () => undefined };
+  const challenge = { yaml: '', labels: {}, findAttempt: () => undefined, allowsByHand, undo: async () => undefined };
   return messageActions(
     { view: { ...view, messages: view.messages.set('m', sent) }, shownUs: 0, clock: {}, challenge },
     sent,

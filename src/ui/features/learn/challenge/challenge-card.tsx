@@ -6,12 +6,13 @@ import { ladder } from '../../../../learn/library.ts';
 import { useActions, usePlaygroundStore } from '../../../state/hooks.ts';
 import { openPlace } from '../../../state/places.ts';
 import { copyLink } from '../../../state/runs/copy-link.ts';
+import type { Origin } from '../../../state/tab-view.ts';
 import { Button, IconButton } from '../../../widgets/button.tsx';
 import { GuideCard } from '../../../widgets/guide-card.tsx';
 import { LessonText } from '../lesson-text.tsx';
-import { type SessionState, sessionStore, type Origin } from './challenge-session.ts';
+import { type SessionState, sessionStore } from './challenge-session.ts';
 import { HomeworkDialog } from './homework-dialog.tsx';
-import { openChallenge, watchSolution } from './open-challenge.ts';
+import { leaveChallenge, openChallenge, restartChallenge, watchSolution } from './open-challenge.ts';
 import { describeMoves } from './results.ts';
 import { useOpening } from './use-opening.ts';
 import { Translatable } from '../../../widgets/translatable.tsx';
@@ -54,7 +55,7 @@ function Card(props: CardProps) {
   }, [isOver]);
   const position = ladder.findIndex((file) => file.yaml === yaml);
   const next = position === -1 ? undefined : ladder[position + 1];
-  const restart = (): void => open((page) => openChallenge(page, yaml));
+  const restart = (): void => open((page) => restartChallenge(page, session.task));
   const copy = (): void => actions.attempt(() => copyLink(store, actions, 'link'));
   // Students get homework without its solution.
   const isHomework = challenge.solution.length === 0;
@@ -72,7 +73,11 @@ function Card(props: CardProps) {
           {!isHomework && <HomeworkDialog yaml={yaml} builtInId={ladder[position]?.id} />}
           <IconButton icon={RotateCcw} label="Start again" onClick={restart} />
           <IconButton icon={Link} label="Copy link" onClick={copy} />
-          <IconButton icon={X} label="Leave the challenge" onClick={() => session.end()} />
+          <IconButton
+            icon={X}
+            label="Leave the challenge"
+            onClick={() => actions.attempt(() => leaveChallenge({ store, actions }, session))}
+          />
         </>
       }
     >

@@ -10,14 +10,13 @@ import type { Timeline } from '../../../../core/timeline/timeline.ts';
 import type { PlaygroundContextValue } from '../../../state/hooks.ts';
 import { waitFor } from '../../../state/runs/links.ts';
 import type { ShownChallenge } from '../../../state/store.ts';
-import { saveResult } from './results.ts';
+import { type Origin, setView, viewOf } from '../../../state/tab-view.ts';
+import type { Attempt } from '../../../../play/control/run/saved-attempts.ts';
+import { saveResult, taskIdOf } from './results.ts';
 import { isSameData } from '../../../../core/run/world.ts';
 import { BY_HAND } from '../../../../learn/challenges/moves.ts';
 
 export type ChallengePage = Pick<PlaygroundContextValue, 'store' | 'actions'>;
-
-/** Where the moves come from. Only the person's own earn a result. */
-export type Origin = 'own' | 'solution' | 'link';
 
 export interface SessionState {
   readonly session: ChallengeSession;
@@ -46,6 +45,7 @@ export class ChallengeSession {
   /** A branch after the win replays it, and must not stop there again. */
   #shownWin: Win | undefined;
   #hasEnded = false;
+  #isKeptInView = false;
 
   /** The cluster must be at the start of the challenge or beyond, or on its way there. */
   constructor(page: ChallengePage, task: Task, origin: Origin) {
@@ -64,6 +64,7 @@ export class ChallengeSession {
         hasSolution: task.challenge.solution.length > 0,
         labels: task.challenge.labels,
         allowsByHand: task.challenge.allowedMoves.includes(BY_HAND),
+        findAttempt: (run) => this.#findAttempt(run),
         undo: () => this.#undo(),
       },
     });
@@ -89,12 +90,32 @@ export class ChallengeSession {
     return this.#judge.verdict;
   }
 
+  /** From now on the tab's view has the run so far, for a reload. */
+  keepInView(): void {
+    this.#isKeptInView = true;
+    if (!this.#hasEnded) addEventListener('pagehide', this.#updateView);
+  }
+
+  readonly #updateView = (): void => {
+    const view = viewOf(this.#control);
+    if (view.type === 'challenge') setView(this.#control, { ...view, origin: this.origin, run: this.run });
+  };
+
   end(): void {
     this.#hasEnded = true;
+    if (this.#isKeptInView) removeEventListener('pagehide', this.#updateView);
     this.#control.recordsRefusals = true;
     for (const unsubscribe of this.#unsubscribes) unsubscribe();
     sessionStore.setState(undefined, true);
     this.#page.store.setState({ challenge: undefined });
+  }
+
+  #findAttempt(run: Run): Attempt | undefined {
+    const { yaml, challenge, start } = this.task;
+    if (this.origin !== 'own' || !isBeginningOf(start, run)) return undefined;
+    const { moves, win } = this.verdict;
+    const hasBegun = run.actions.slice(start.actions.length).some(({ action }) => !isByMachine(action));
+    return { taskId: taskIdOf(challenge), title: challenge.title, yaml, moves, hasBegun, isSolved: win !== undefined };
   }
 
   #take(update: ClusterUpdate): void {
@@ -126,6 +147,8 @@ export class ChallengeSession {
     if (!this.#isShown(timeline)) return;
     if (this.#target === target) this.#target = undefined;
     this.#run = run;
+    // A tab that the browser discards gets no `pagehide`.
+    if (this.#isKeptInView) this.#updateView();
     this.#hasLeftStart = !isBeginningOf(this.task.start, run);
     this.#show({ lastMove: this.#movesOf(run).at(-1)?.action });
     this.#publish();

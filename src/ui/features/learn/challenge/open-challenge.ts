@@ -1,30 +1,69 @@
-import * as v from 'valibot';
 import { readTask, solutionRun, type Task } from '../../../../learn/challenges/play-challenge.ts';
 import type { ClusterControl } from '../../../../play/control/cluster-control.ts';
 import { ClusterError } from '../../../../play/control/cluster-error.ts';
+import { digestActions } from '../../../../play/control/run/run-digest.ts';
+import { type ListedRun, requireRun } from '../../../../play/control/run/run-list.ts';
+import { type AttemptState, findUnsolved, stateOfEntry } from '../../../../play/control/run/saved-attempts.ts';
 import { createWorkerCluster } from '../../../../play/control/workers/worker-cluster.ts';
+import { isBeginningOf } from '../../../../core/timeline/branches/branch.ts';
 import { checkRun } from '../../../../core/run-input/run-file.ts';
 import type { Run } from '../../../../core/run/run.ts';
 import { openPlace } from '../../../state/places.ts';
 import { holdsUnsavedData } from '../../../state/notice.ts';
-import { showBeside } from '../../../state/runs/links.ts';
+import { saveChanges, saveLaterChanges, showBeside } from '../../../state/runs/links.ts';
 import { savedRunsOf } from '../../../state/runs/saved-runs.ts';
-import { recall, remember } from '../../../widgets/memory.ts';
-import { ChallengeSession, sessionStore, type ChallengePage, type Origin } from './challenge-session.ts';
+import {
+  type ChallengeView,
+  type Origin,
+  setView,
+  type StartPage,
+  toRunView,
+  viewOf,
+} from '../../../state/tab-view.ts';
+import { recall } from '../../../widgets/memory.ts';
+import { ChallengeSession, sessionStore, type ChallengePage } from './challenge-session.ts';
+import { taskIdOf } from './results.ts';
 
 /** The longest that a solution plays, in real microseconds. */
 const MAX_SOLUTION_US = 20_000_000;
 
-/** Starts a challenge in Play, beside the page's own cluster. Rejects if the file is no challenge. */
+/** Shows a challenge in Play, beside the page's own cluster, with its unsolved attempt if it has one. Rejects if the file is no challenge. */
 export async function openChallenge(page: ChallengePage, yaml: string): Promise<void> {
   const task = readTask(yaml);
-  await playFromStart(page, task, task.start, 'own');
+  const shown = sessionStore.getState();
+  const isOpen = shown?.session.origin === 'own' && !shown.hasLeftStart && shown.verdict.win === undefined;
+  if (isOpen && shown.session.task.yaml === yaml && shown.verdict.moves > 0) return openPlace('play');
+  const { list } = savedRunsOf(page.store, page.actions);
+  await saveChanges(page.store, page.actions);
+  // Without the storage, a challenge can still be played. The panel of the runs reports the failure.
+  const saved = await findUnsolved(list, taskIdOf(task.challenge)).catch(() => undefined);
+  const checked = saved && checkRun(saved.run);
+  if (
+    saved?.attempt !== undefined &&
+    checked !== undefined &&
+    'run' in checked &&
+    isBeginningOf(task.start, checked.run)
+  ) {
+    await show(page, task, checked.run, 'own', stateOfEntry(saved.id, saved.attempt));
+  } else await show(page, task, task.start, 'own');
+  return undefined;
+}
+
+export async function restartChallenge(page: ChallengePage, task: Task): Promise<void> {
+  await show(page, task, task.start, 'own');
+}
+
+/** Shows a saved attempt with its challenge. Rejects if either is damaged. */
+export async function openAttempt(page: ChallengePage, saved: ListedRun): Promise<void> {
+  const { id, attempt } = saved;
+  if (attempt === undefined) return;
+  await show(page, readTask(attempt.yaml), requireRun(saved), 'own', stateOfEntry(id, attempt));
 }
 
 /** Plays the solution in the file. Rejects if it does not reach the goal. */
 export async function watchSolution(page: ChallengePage, task: Task): Promise<void> {
   const run = solutionRun(task.challenge);
-  const control = await playFromStart(page, task, run, 'solution');
+  const control = await show(page, task, run, 'solution');
   const speed = Math.min(1, (run.untilUs - task.start.untilUs) / MAX_SOLUTION_US);
   if (speed > (await control.status()).clock.speed) await control.speed(speed);
 }
@@ -32,59 +71,72 @@ export async function watchSolution(page: ChallengePage, task: Task): Promise<vo
 /** Judges the run of a link, which the page has just opened. Rejects if the link's file is no challenge. */
 export async function continueChallenge(page: ChallengePage, yaml: string, run: Run): Promise<void> {
   const { control } = page.store.getState();
-  const session = await beginSession(page, readTask(yaml), run.untilUs, 'link');
+  const task = readTask(yaml);
+  const view = viewOf(control);
+  if (view.type !== 'own') setView(control, { ...view, type: 'challenge', yaml, origin: 'link', run });
+  const session = await beginSession(page, task, run.untilUs, 'link');
   if (session.verdict.win !== undefined) return;
   session.origin = 'own';
   if (session.verdict.moves === 0) await control.play({ staysByHand: true });
 }
 
-const keptSchema = v.object({ yaml: v.string(), origin: v.picklist(['own', 'solution', 'link']), run: v.unknown() });
-
-/** Starts the page with the session from before a reload. It is replayed, because a power failure would change it. */
-export async function resumeChallenge(
-  startPage: (control: ClusterControl, title: string) => ChallengePage,
-): Promise<void> {
-  const kept = recall('challenge', 'sessionStorage') ?? '';
-  const { yaml, origin, run } = v.parse(keptSchema, JSON.parse(kept));
-  const task = readTask(yaml);
-  const checked = checkRun(run);
+/** Starts the page with the session from before a reload. */
+export async function resumeChallenge(startPage: StartPage<ChallengePage>, view: ChallengeView): Promise<void> {
+  const task = readTask(view.yaml);
+  const checked = checkRun(view.run);
   if ('error' in checked) throw new ClusterError(`The challenge cannot be restored: ${checked.error}`);
-  const control = createWorkerCluster(origin === 'solution' ? solutionRun(task.challenge) : checked.run);
-  const page = startPage(control, task.challenge.title);
+  const control = createWorkerCluster(view.origin === 'solution' ? solutionRun(task.challenge) : checked.run);
+  const page = startPage(control, view);
   await page.actions.outOfSight(async () => {
-    const beginning = beginSession(page, task, checked.run.untilUs, origin);
-    // This listener comes after that of the session, which does not have all moves yet.
-    const keepAll = (): void => void remember('challenge', kept, 'sessionStorage');
-    addEventListener('pagehide', keepAll);
-    const { verdict } = await beginning.finally(() => removeEventListener('pagehide', keepAll));
+    const { verdict } = await beginSession(page, task, checked.run.untilUs, view.origin);
     if (verdict.win === undefined && recall('playing', 'sessionStorage') !== 'false') {
       await control.play({ staysByHand: true });
     }
   });
 }
 
-function keepForReload(): void {
-  const session = sessionStore.getState()?.session;
-  const kept = session && JSON.stringify({ yaml: session.task.yaml, origin: session.origin, run: session.run });
-  remember('challenge', kept ?? '', 'sessionStorage');
+/** Keeps the run without its task. Further changes are saved as those of any other run. */
+export async function leaveChallenge(page: ChallengePage, session: ChallengeSession): Promise<void> {
+  const { control } = page.store.getState();
+  const saving = saveChanges(page.store, page.actions);
+  session.end();
+  try {
+    await saving;
+  } finally {
+    const view = viewOf(control);
+    if (view.type === 'challenge') setView(control, { ...toRunView(view), original: undefined });
+    if (page.store.getState().control === control) await saveLaterChanges(page);
+  }
 }
 
-function playFromStart(page: ChallengePage, task: Task, run: Run, origin: Origin): Promise<ClusterControl> {
+/** A solution plays from the start of its challenge, and any other run from its end. */
+function show(
+  page: ChallengePage,
+  task: Task,
+  run: Run,
+  origin: Origin,
+  saved?: AttemptState,
+): Promise<ClusterControl> {
+  const { yaml, challenge, start } = task;
+  const first = origin === 'solution' ? start : run;
+  const state = saved ?? { original: digestActions(run) };
   return page.actions.outOfSight(async () => {
-    const control = await showBeside(page, run, task.challenge.title);
+    const view: ChallengeView = { type: 'challenge', title: challenge.title, yaml, origin, run: first, ...state };
+    const control = await showBeside(page, run, view);
     page.store.setState(({ notices }) => ({ maximized: undefined, notices: notices.filter(holdsUnsavedData) }));
-    await beginSession(page, task, task.start.untilUs, origin);
-    savedRunsOf(page.store, page.actions).startAnew();
+    const { verdict } = await beginSession(page, task, first.untilUs, origin);
     openPlace('play');
-    await control.play({ staysByHand: true });
+    if (verdict.win === undefined) await control.play({ staysByHand: true });
     return control;
   });
 }
 
 async function beginSession(page: ChallengePage, task: Task, atUs: number, origin: Origin): Promise<ChallengeSession> {
-  const arrived = page.actions.outOfSight(() => page.store.getState().control.advanceTo(atUs / 1_000));
+  const { control } = page.store.getState();
+  const arrived = page.actions.outOfSight(() => control.advanceTo(atUs / 1_000));
   const session = new ChallengeSession(page, task, origin);
-  addEventListener('pagehide', keepForReload);
   await arrived;
+  // Until now the session has lacked some moves of the view.
+  session.keepInView();
   return session;
 }

@@ -2,6 +2,7 @@ import { pluralize } from '../../../../core/base/text.ts';
 import { type Challenge, parseChallenge } from '../../../../learn/challenges/challenge.ts';
 import { ladder } from '../../../../learn/library.ts';
 import { isSameData } from '../../../../core/run/world.ts';
+import { digestData } from '../../../../play/control/run/run-digest.ts';
 import { recall, remember } from '../../../widgets/memory.ts';
 import { earlierResultKeys } from './earlier-result-keys.ts';
 
@@ -19,6 +20,11 @@ export function recallBestMoves(id: string): number | undefined {
 export function saveResult(challenge: Challenge, moves: number): void {
   const id = ladder.find(({ yaml }) => isSameData(rulesOf(parseChallenge(yaml)), rulesOf(challenge)))?.id;
   if (id !== undefined) remember(`challenge.${id}`, String(Math.min(moves, recallBestMoves(id) ?? moves)));
+}
+
+/** Equal for the files of one challenge whose other words differ. Homework is not the challenge from which it was made. */
+export function taskIdOf(challenge: Challenge): string {
+  return digestData([challenge.title, challenge.solution.length > 0, rulesOf(challenge)]);
 }
 
 /** All that decides whether a run solves a challenge. */

@@ -8,7 +8,8 @@ import { inspectionOf } from '../../../state/inspection.ts';
 import { openChapter, openPlace, placeInAddress, useChapter } from '../../../state/places.ts';
 import { addressOfLink } from '../../../state/runs/copy-link.ts';
 import { showLinked, startBeside } from '../../../state/runs/links.ts';
-import { leaveQuestion, QUESTION_RUN, returnToQuestion } from '../../../state/runs/question-return.ts';
+import { returnToQuestion } from '../../../state/runs/question-return.ts';
+import { QUESTION_RUN } from '../../../state/runs/run-titles.ts';
 import { offerReturn, showHarm } from '../../../state/runs/show-harm.ts';
 import { CopyRow } from '../../../views/copy-row.tsx';
 import { IconButton } from '../../../widgets/button.tsx';
@@ -47,11 +48,10 @@ function PageRound({ round }: { readonly round: Round }) {
   const page = { store, actions };
   const id = idOfRound(round);
   const visitRun = async ({ run, decision: { turn } }: Question): Promise<void> => {
-    leaveQuestion(id);
     openPlace('play');
     await actions.whenShown(() =>
       actions.outOfSight(async () => {
-        await startBeside(page, run, QUESTION_RUN);
+        await startBeside(page, run, QUESTION_RUN, { question: id });
         await showLinked(page, { run, moment: { atUs: run.untilUs } });
       }),
     );
@@ -60,9 +60,8 @@ function PageRound({ round }: { readonly round: Round }) {
     if (placeInAddress() === 'play') actions.show('node');
   };
   const visitHarm = async (rule: SabotageName): Promise<void> => {
-    leaveQuestion(id);
     await showHarm(page, rule);
-    offerReturn(page, () => returnToQuestion(page));
+    offerReturn(page, () => returnToQuestion(page, id));
   };
   return (
     <>

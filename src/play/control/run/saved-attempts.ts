@@ -1,0 +1,94 @@
+// A challenge has at most two saved runs, under ids that follow from its task: the solved attempt with the fewest moves, and the last
+// unsolved one. All tabs write these two, so an attempt knows its own entry only by the digest that it has stored there last.
+
+import { pluralize } from '../../../core/base/text.ts';
+import { commonPart } from '../../../core/run/common-part.ts';
+import type { Run } from '../../../core/run/run.ts';
+import { digestActions } from './run-digest.ts';
+import type { ListedRun, RunList, SavedAttempt } from './run-list.ts';
+import { nameWithRemark } from './run-name.ts';
+
+type Outcome = 'solved' | 'unsolved';
+
+/** How far a person has come with a challenge. */
+export interface Attempt extends Omit<SavedAttempt, 'digest'> {
+  /** Equal for all attempts at one challenge. */
+  readonly taskId: string;
+  readonly title: string;
+  /** False while the run has only the actions of the challenge's start. Some actions do not count as moves. */
+  readonly hasBegun: boolean;
+}
+
+/** What an attempt has saved so far. */
+export interface AttemptState {
+  /** The digest of its actions when it was opened. Once it is saved, that of its last state. */
+  readonly original: string;
+  /** Its outcome when it was saved last. Undefined for a new start or a link, until the person's first move. */
+  readonly savedAs?: Outcome | undefined;
+  /** The entry that holds it as it is now. */
+  readonly attemptId?: string | undefined;
+}
+
+const idOf = (taskId: string, outcome: Outcome): string => `attempt/${taskId}/${outcome}`;
+
+export function findUnsolved(list: RunList, taskId: string): Promise<ListedRun | undefined> {
+  return list.get(idOf(taskId, 'unsolved'));
+}
+
+/** The state of an attempt that is opened from its entry. */
+export function stateOfEntry(id: string, { digest, isSolved }: SavedAttempt): AttemptState {
+  return { original: digest, savedAs: isSolved ? 'solved' : 'unsolved', attemptId: id };
+}
+
+/** Saves an attempt if the person has changed it. `isUndone` says that Undo has led to this run. */
+export async function saveAttempt(
+  list: RunList,
+  run: Run,
+  attempt: Attempt,
+  before: AttemptState,
+  isUndone: boolean,
+): Promise<AttemptState> {
+  const { taskId, isSolved } = attempt;
+  const outcome = isSolved ? 'solved' : 'unsolved';
+  const [id, digest] = [idOf(taskId, outcome), digestActions(run)];
+  const isChanged = digest !== before.original;
+  // An open attempt can reach its goal without another move. Any other needs a new move, so that Undo adds no entry.
+  const isDue = before.savedAs === 'unsolved' ? isChanged || isSolved : isChanged && !isUndone;
+  if (isDue) await write(list, run, { ...attempt, digest }, before.original);
+  const isHeld = (await list.get(id))?.attempt?.digest === digest;
+  if (isHeld && !isDue && !isSolved) await list.extend(id, run);
+  const savedAs = isDue ? outcome : before.savedAs;
+  // A reload forgets that Undo has led here, and must not take that for a move. Redo must not make a link the person's own.
+  const original = savedAs === undefined ? before.original : digest;
+  return { original, savedAs, attemptId: isHeld ? id : undefined };
+}
+
+async function write(list: RunList, run: Run, attempt: Attempt & SavedAttempt, formerDigest: string): Promise<void> {
+  const { taskId, title, hasBegun, yaml, moves, isSolved, digest } = attempt;
+  const unsolvedId = idOf(taskId, 'unsolved');
+  const hasEntry = (await list.get(unsolvedId))?.attempt?.digest === formerDigest;
+  if (hasBegun) {
+    const id = idOf(taskId, isSolved ? 'solved' : 'unsolved');
+    if (!hasEntry && (await list.get(id)) === undefined) await list.requireRoom();
+    await list.put(id, (present) => {
+      if (isSolved && present !== undefined && !isBetter(run, moves, present)) return undefined;
+      const isRenamed = present?.attempt !== undefined && present.name !== nameOf(title, present.attempt);
+      return {
+        run,
+        name: isRenamed ? present.name : nameOf(title, attempt),
+        attempt: { yaml, moves, isSolved, digest },
+      };
+    });
+  }
+  if (hasEntry && (isSolved || !hasBegun)) await list.delete(unsolvedId);
+}
+
+/** With as many moves, the earlier attempt stays, unless the run continues it after its win. */
+function isBetter(run: Run, moves: number, best: Omit<ListedRun, 'id'>): boolean {
+  const bestMoves = best.attempt?.moves ?? Infinity;
+  return moves < bestMoves || (moves === bestMoves && commonPart(best.run, run)?.actions === best.run.actions.length);
+}
+
+function nameOf(title: string, { moves, isSolved }: Pick<SavedAttempt, 'moves' | 'isSolved'>): string {
+  return nameWithRemark(title, `${isSolved ? 'solved in' : 'unsolved after'} ${pluralize(moves, 'move')}`);
+}

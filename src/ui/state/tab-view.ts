@@ -1,0 +1,121 @@
+import type { Run } from '../../core/run/run.ts';
+import type { ClusterControl } from '../../play/control/cluster-control.ts';
+import type { RunControl } from '../../play/control/run-control.ts';
+import type { AttemptState } from '../../play/control/run/saved-attempts.ts';
+import { forget, recall, remember } from '../widgets/memory.ts';
+import { UNNAMED } from './runs/run-titles.ts';
+import type { PlaygroundStore } from './store.ts';
+
+/** A simulated run that Play shows beside the page's own cluster. */
+interface BesideRun {
+  readonly title: string;
+  /** The digest of its actions before the person's changes. Undefined while the page still prepares the run. */
+  readonly original?: string | undefined;
+  /** The saved run that it continues. */
+  readonly savedId?: string | undefined;
+  readonly isFromLink?: boolean | undefined;
+}
+
+/** The answer to typed logs that a run shows. */
+export interface TypedAnswer {
+  readonly title: string;
+  /** Says what the run shows. */
+  readonly lead: string;
+  /** The story of each term, for a run that shows a history. */
+  readonly lines: readonly { readonly term: number; readonly text: string }[];
+  /** The typed logs, for the way back. */
+  readonly text: string;
+  /** The names of the nodes in those logs. Commands accept them. */
+  readonly names: readonly string[];
+  /** The end of the history. */
+  readonly untilUs?: number | undefined;
+}
+
+/** A reload restores it from its journal, as it does the page's own cluster. */
+export interface RunView extends BesideRun {
+  readonly type: 'run';
+  readonly typed?: TypedAnswer | undefined;
+  /** The address in Learn of the practice question that the run belongs to. */
+  readonly question?: string | undefined;
+}
+
+/** The run of a link, until the visitor changes it. A reload opens the link again. */
+export interface LinkView extends BesideRun {
+  readonly type: 'link';
+  readonly hash: string;
+}
+
+/** Where the moves in a challenge come from. Only the person's own are an attempt, and earn a result. */
+export type Origin = 'own' | 'solution' | 'link';
+
+/** A reload replays it, because a power failure would change the attempt. */
+export interface ChallengeView extends BesideRun, Omit<AttemptState, 'original'> {
+  readonly type: 'challenge';
+  readonly yaml: string;
+  readonly origin: Origin;
+  readonly run: Run;
+}
+
+export type BesideView = RunView | LinkView | ChallengeView;
+
+/** What a tab shows in Play after a reload. A file, a program and a real cluster count as `own`, because no tab stores them. */
+export type TabView = { readonly type: 'own' } | BesideView;
+
+/** Starts the page with a run that is not its own cluster. */
+export type StartPage<Page> = (control: ClusterControl, view: BesideView) => Page;
+
+export const OWN_VIEW: TabView = { type: 'own' };
+
+/** A new cluster in place of a run beside the own one. Each action in it is a change. */
+export const NEW_CLUSTER_VIEW: RunView = { type: 'run', title: UNNAMED, original: '' };
+
+const KEY = 'view';
+
+/** A view belongs to its cluster, so a save that ends late cannot change the view of the next one. */
+const views = new WeakMap<RunControl, TabView>();
+/** Undefined in a frame, which stores nothing. */
+let storedControl: RunControl | undefined;
+
+export function viewOf(control: RunControl): TabView {
+  return views.get(control) ?? OWN_VIEW;
+}
+
+export function setView(control: RunControl, view: TabView): void {
+  views.set(control, view);
+  if (control === storedControl) storeView(view);
+}
+
+/** The view of the same run without its link or its challenge. */
+export function toRunView(view: BesideView): RunView {
+  const { title, original, savedId, isFromLink } = view;
+  return view.type === 'run' ? view : { type: 'run', title, original, savedId, isFromLink };
+}
+
+/** From now on the tab stores the view of each cluster that the playground shows. */
+export function storeViewsOf(store: PlaygroundStore): void {
+  const follow = ({ control }: { readonly control: RunControl }): void => {
+    if (control === storedControl) return;
+    storedControl = control;
+    storeView(viewOf(control));
+  };
+  follow(store.getState());
+  store.subscribe(follow);
+}
+
+/** The view from before the reload. */
+export async function readStoredView(): Promise<TabView> {
+  const stored = recall(KEY, 'sessionStorage');
+  // Version 2.0.0 has this key for each run beside the cluster.
+  if (stored === undefined && !recall('link', 'sessionStorage')) return OWN_VIEW;
+  // A tab with its own cluster needs no schema.
+  const { parseView, takeViewOfVersion2 } = await import('./tab-view-format.ts');
+  const view = stored === undefined ? takeViewOfVersion2() : parseView(stored);
+  storeView(view);
+  return view;
+}
+
+/** If the storage refuses the view, a reload shows the page's own cluster, and not the view before it. */
+function storeView(view: TabView): void {
+  const isStored = view.type !== 'own' && remember(KEY, JSON.stringify(view), 'sessionStorage');
+  if (!isStored) forget(KEY, 'sessionStorage');
+}
