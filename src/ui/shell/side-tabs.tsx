@@ -2,6 +2,7 @@ import { ChevronDown, ChevronUp, Download } from 'lucide-react';
 import { Tabs } from 'radix-ui';
 import { useEffect, useRef, useState } from 'react';
 import { useActions, usePlayground, usePlaygroundStore, useShown } from '../state/hooks.ts';
+import { hostedScreen } from '../state/hosted-screen.ts';
 import { MaximizeButton } from '../views/maximize-button.tsx';
 import { findMaximizedBox } from './maximized-box.ts';
 import { diagramPanel, messagesPanel, nodePanel, type Panel, sideTabs } from './panel-registry.ts';
@@ -61,9 +62,15 @@ export function SideTabs({ sheet }: { readonly sheet: Sheet | undefined }) {
       panels: [...new Set([id, ...now.panels])],
       maximized: isSideMaximized(now) ? id : undefined,
     }));
+  const uncover = (): void => {
+    hostedScreen.setState({ isInviting: false });
+    sheet?.setOpen(true);
+  };
   const show = ({ id, isQuiet }: Panel): void => {
     if (id !== diagramPanel.id || sheet !== undefined) choose(id);
-    if (isQuiet !== true) sheet?.setOpen(true);
+    // The host can select nodes while the guests scan the invitation.
+    if (id === nodePanel.id) sheet?.setOpen(true);
+    else if (isQuiet !== true) uncover();
   };
   useMessageSheet(sheet, () => show(messagesPanel));
   return (
@@ -71,7 +78,7 @@ export function SideTabs({ sheet }: { readonly sheet: Sheet | undefined }) {
       <div className="tab-row" {...dragHandlers}>
         <Tabs.List ref={list} className="tab-list" aria-label="Panels">
           {tabs.map(({ id, title, question, Mark }) => (
-            <Tabs.Trigger key={id} className="tab" value={id} title={question} onClick={() => sheet?.setOpen(true)}>
+            <Tabs.Trigger key={id} className="tab" value={id} title={question} data-panel={id} onClick={uncover}>
               {id === messagesPanel.id ? <MessageCount /> : title}
               {id === nodePanel.id && (
                 <>

@@ -2,7 +2,8 @@ import { QrCode, Snail } from 'lucide-react';
 import { useStore } from 'zustand';
 import { useActions } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
-import { hostedScreen, useHosted } from './hosted-state.ts';
+import { hostedScreen } from '../../state/hosted-screen.ts';
+import { useHosted } from './use-hosted.ts';
 
 /** The tools that only the stage of a hosted cluster has. */
 export function HostedTools() {

@@ -9,20 +9,22 @@ import { IconButton } from '../../widgets/button.tsx';
 import { Checkbox } from '../../widgets/checkbox.tsx';
 import { countDevices } from '../../../play/narration/names/devices.ts';
 import { AttendanceCard } from './attendance-card.tsx';
-import { hostedScreen, useHosted } from './hosted-state.ts';
+import { hostedScreen } from '../../state/hosted-screen.ts';
+import { useHosted } from './use-hosted.ts';
 import { countParticipants, explainNoJoins } from './hosted-words.ts';
 import { InvitationCode } from './invitation-code.tsx';
 import { StartOverButton } from './start-over-button.tsx';
 import { Translatable } from '../../widgets/translatable.tsx';
 
-/** Covers the side panel while it is open. It opens by itself for a host that is alone. */
+/** Covers the side panel while it is open. It opens by itself, once, for a host that is alone. */
 export function InvitePanel() {
   const hosted = useHosted();
   const { isInviting } = useStore(hostedScreen);
   const isAlone = hosted?.isHost === true && countDevices(hosted, Object.keys(hosted.devices)) === 1;
   const unusedInvitation = isAlone ? hosted.invitation : undefined;
   useEffect(() => {
-    if (unusedInvitation !== undefined) hostedScreen.setState({ isInviting: true });
+    if (unusedInvitation === undefined || unusedInvitation === hostedScreen.getState().offered) return;
+    hostedScreen.setState({ isInviting: true, offered: unusedInvitation });
   }, [unusedInvitation]);
   return isInviting && hosted !== undefined ? <OpenPanel hosted={hosted} /> : null;
 }

@@ -6,7 +6,7 @@ import { useActions, usePlayground, useShown } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
 import { recall, remember } from '../../widgets/memory.ts';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
-import { useHosted } from './hosted-state.ts';
+import { useHosted } from './use-hosted.ts';
 import { explainNoJoins } from './hosted-words.ts';
 import { Translatable } from '../../widgets/translatable.tsx';
 

@@ -1,7 +1,7 @@
 import { Tabs } from 'radix-ui';
 import type { ReactNode } from 'react';
 import { Trouble } from './hosted-card.tsx';
-import { useHosted } from './hosted-state.ts';
+import { useHosted } from './use-hosted.ts';
 import { OwnNode } from './own-node.tsx';
 
 interface NodeTabsProps {

@@ -4,7 +4,7 @@ import { enterNewCluster } from '../../../play/control/remote/hosted-page.ts';
 import { servedAddress } from '../../../play/control/remote/served-page.ts';
 import { useActions } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
-import { hostedScreen } from './hosted-state.ts';
+import { hostedScreen } from '../../state/hosted-screen.ts';
 
 async function startOver(clusters: ClusterSwitcher): Promise<void> {
   const fields = new URLSearchParams(new URL(await clusters.hosted().startOver()).hash.slice(1));
