@@ -23,7 +23,7 @@ const submitted = `whitewater.events().then((events) =>
 const lastStoredMs = `new Promise((resolve) => {
   indexedDB.open('whitewater/recordings').onsuccess = ({ target: { result: database } }) => {
     const reading = database.transaction('recordings').objectStore('recordings').getAll(IDBKeyRange.bound('head/', 'head0'));
-    reading.onsuccess = () => resolve(reading.result[0]?.savedMs ?? 0);
+    reading.onsuccess = () => resolve(Math.max(0, ...reading.result.map(({ savedMs }) => savedMs)));
     database.close();
   };
 })`;
@@ -88,31 +88,60 @@ describeInEngines((open) => {
   it.each([
     ['on this machine', (address: string) => address],
     ['over plain HTTP', withoutTrust],
-  ])('a reload %s keeps the timeline, and the report has all of it', async (_, addressOf) => {
+  ])('three reloads %s keep the timeline, and the report has all of it', async (_, addressOf) => {
     const room = await host('--nodes', '3');
     const tab = await open(addressOf(room.invitation));
     await tab.pressButton('Only watch');
     await tab.poll(`whitewater.set('x', '5').then(({ type }) => type)`).toBe('committed');
     await tab.script(`await whitewater.kill('n3');`);
     await tab.poll(statuses).toBe('up,up,down');
-    const killedMs = await tab.evaluate('Date.now()');
-    // The recording is two seconds behind at most.
-    await tab.poll(lastStoredMs).toBeGreaterThan(Number(killedMs) + 2_000);
-    await tab.reload();
+    for (const count of [1, 2, 3]) {
+      await tab.poll(`whitewater.set('x', '${count}').then(({ type }) => type)`).toBe('committed');
+      const writtenMs = await tab.evaluate('Date.now()');
+      // A write to the storage holds all events that are two seconds older.
+      await tab.poll(lastStoredMs).toBeGreaterThan(Number(writtenMs) + 2_000);
+      await tab.reload();
+      await tab.poll(statuses).toBe('up,up,down');
+    }
 
-    await tab.poll(statuses).toBe('up,up,down');
     await tab.script(`await whitewater.revive('n3');`);
     await tab.poll(`whitewater.set('y', '6').then(({ type }) => type)`).toBe('committed');
-    await tab.expectKeys({ x: '5', y: '6' }, 3);
+    await tab.expectKeys({ x: '3', y: '6' }, 3);
     const requestIds = (await tab.evaluate(submitted)) as string[];
     expect(requestIds).toEqual(requestIds.map((_id, place) => `r${place + 1}`));
     await tab.pressButton(/^Share/);
     await tab.press('[role=tab]', /^Event timeline/);
     const report = await tab.saveReport();
     expect(/<title>[^<]*/.exec(report)?.[0]).toContain('was killed');
-    const phrases = ['set x to 5', 'Kill n3', 'which has no later events of n1', 'set y to 6'];
+    const phrases = [
+      'set x to 5',
+      'Kill n3',
+      'which has no later events of n1',
+      'set y to 6',
+      ...[1, 2, 3].map((count) => `set x to ${count}`),
+    ];
     expect(phrases.filter((phrase) => !report.includes(phrase))).toEqual([]);
     await tab.expectNoErrors();
+  });
+
+  it('over plain HTTP, Runs lists the recording of another tab once that is left, and opens it', async () => {
+    const room = await host();
+    const first = await open(withoutTrust(room.invitation));
+    await first.pressButton('Only watch');
+    await first.poll(`whitewater.set('x', '5').then(({ type }) => type)`).toBe('committed');
+    const writtenMs = await first.evaluate('Date.now()');
+    await first.poll(lastStoredMs).toBeGreaterThan(Number(writtenMs) + 2_000);
+    const second = await open(withoutTrust(room.invitation));
+    await second.command('runs');
+    const entries = `(dispatchEvent(new Event('focus')), document.querySelector('section.runs')?.querySelectorAll('li').length)`;
+    await second.poll(entries).toBe(0);
+    await leaveForManual(first);
+    await second.poll(`document.querySelector('section.runs li') !== null || ${entries}`).toBe(true);
+    await second.pressButton('Open');
+    await second.poll(submitted).toContain('r1');
+    await second.pressButton('Back to the real cluster');
+    await second.poll(submitted).toEqual([]);
+    await second.expectNoErrors();
   });
 
   it('a phone opens the diagram after its host has stopped', async () => {

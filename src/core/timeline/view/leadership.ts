@@ -23,7 +23,10 @@ import { type Leadership, tellsLog, type View } from './view.ts';
  */
 export function findLeadership(view: Pick<View, 'nodes' | 'world' | 'sabotages' | 'committed'>): Leadership['state'] {
   const present = findConfiguration(view);
-  if (present.voters.length === 0) return areAllVotersDown(view) ? 'no-quorum' : 'waiting';
+  if (present.voters.length === 0) {
+    if (areAllVotersDown(view)) return 'no-quorum';
+    return isAllUnheard(view) ? 'unknown' : 'waiting';
+  }
   const newest = workingLeader(view);
   const leader = newest !== undefined && isOutOfSight(view, newest.id) ? undefined : newest;
   const configurationFor = (id: NodeId): Configuration => {
@@ -67,6 +70,13 @@ export function findLeadership(view: Pick<View, 'nodes' | 'world' | 'sabotages' 
 /** Returns true if the nodes out of sight are a majority by themselves. They may then elect a leader of which no event tells. */
 export function isMajorityOutOfSight(view: Pick<View, 'nodes' | 'world' | 'sabotages' | 'committed'>): boolean {
   return isQuorum(tallyVoters(rulesIn(view), findConfiguration(view), (id) => isOutOfSight(view, id)));
+}
+
+/** Returns true if the page has given up a node and hears no other one. Those nodes may know members, and have a leader. */
+function isAllUnheard(view: Pick<View, 'nodes' | 'world'>): boolean {
+  const { nodes, machines } = view.world;
+  const isUnheard = (id: NodeId): boolean => machines[id]?.status !== 'up' || isOutOfSight(view, id);
+  return nodes.some((id) => machines[id]?.isUnreachable === true) && nodes.every(isUnheard);
 }
 
 /** The running nodes may all be new, and know no members. The nodes that are down still do. */

@@ -11,6 +11,7 @@ import { explainPlace } from '../../../../src/ui/views/logs/log-details.tsx';
 import { AttachedNodes } from '../../../adapter/server/api/attached-nodes.ts';
 import { eventually, eventuallyStatus } from '../../../support/eventually.ts';
 import { createMemoryMembers } from '../../../support/memory-members.ts';
+import { MemoryRecordings } from './recording/memory-recordings.ts';
 
 const ids = ['n1', 'n2', 'n3'];
 let cluster: AttachedNodes;
@@ -69,14 +70,36 @@ it('a replaced cluster starts a new timeline, also if the page meets its nodes b
   }
 });
 
+it('the timeline goes on after each return, and is left to Runs when another cluster replaces its own', async () => {
+  const browser = new MemoryRecordings();
+  const attach = () => cluster.attach('n1', undefined, { recordings: browser.openPage() });
+  for (const key of ['a', 'b', 'c']) {
+    const earlier = await attach();
+    await earlier.set(key, '1');
+    await earlier.dispose();
+    await eventually('it is stored', async () => {
+      const [id = ''] = browser.stored.keys();
+      return (await browser.openPage().isClaimed(id)) ? undefined : true;
+    });
+  }
+  const page = await attach();
+  const { timelines, notices } = listen(page);
+  expect(timelines[0]?.view.requests.map(({ operation }) => operation.key).join()).toBe('a,b,c');
+  await wipe(ids);
+  await cluster.startAll();
+  const notice = await eventually('the notice', () => notices.find(({ message }) => message.includes('has replaced')));
+  expect(notice.message).toContain('Runs has the old timeline.');
+  expect(notice.formerTimeline).toBeUndefined();
+});
+
 it('an open write does not reach the cluster that replaces its own, and a later listener gets the notice', async () => {
   const page = await cluster.attach();
   await wipe(ids);
   const outcome = page.set('x', 'old').catch(String);
   await Promise.all(ids.map((id) => cluster.start(id)));
   expect(await outcome).toContain('so the outcome is unknown');
-  expect(listen(page).notices[0]?.message).toContain('The outcome of your open requests is unknown.');
   expect(JSON.stringify(await page.get('x'))).not.toContain('"old"');
+  expect(listen(page).notices[0]?.message).toContain('The outcome of your open requests is unknown.');
 });
 
 it('a restart of all nodes continues the timeline, and its events are not told as commands', async () => {

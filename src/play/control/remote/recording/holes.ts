@@ -3,7 +3,7 @@ import type { RunConfig } from '../../../../core/run/run.ts';
 import { nodeIds } from '../../../../core/run/world.ts';
 import type { IndexedEvent } from '../../../../core/timeline/archive/heartbeat-filter.ts';
 import { targetOf } from '../../../../core/timeline/events/event-merge.ts';
-import type { TimelineEvent } from '../../../../core/timeline/events/event.ts';
+import type { EventBody, TimelineEvent } from '../../../../core/timeline/events/event.ts';
 import type { PartRange, RecordingHead } from './recording-format.ts';
 
 export const HAS_HOLE =
@@ -59,7 +59,7 @@ function findLastIndex(part: readonly IndexedEvent[]): number {
  *
  * Any node can have changed its term, its log or its role in a hole, and its later events do not say how. So each node stays out of
  * sight until it reports its whole state, and a note that its stream is on time again is left out. A node that joined in a hole is
- * added where it first appears.
+ * added at its start. Where such notes say nothing, the node counts as unreachable: on etcd, and before any node has named the members.
  */
 export function markHoles(
   indexed: readonly IndexedEvent[],
@@ -67,28 +67,62 @@ export function markHoles(
   config: RunConfig,
 ): readonly TimelineEvent[] {
   if (holes.size === 0) return indexed.map(({ timed }) => timed);
+  const hasHearing = indexed.some(({ timed: { event } }) => event.type === 'timer-set');
   const events: TimelineEvent[] = [];
   const known = new Set(nodeIds(config.nodes));
   const unseen = new Set<NodeId>();
-  const lose = (node: NodeId, atUs: number): void => {
-    unseen.add(node);
-    events.push({ atUs, actor: node, event: { type: 'stream-changed', state: 'lost' } });
+  const unreachable = new Set<NodeId>();
+  const add = (atUs: number, actor: string, event: EventBody): void => void events.push({ atUs, actor, event });
+  const markHole = (atUs: number, nextPlace: number): void => {
+    for (const node of listUnannounced(indexed, nextPlace, holes, known)) {
+      add(atUs, 'cluster', { type: 'action', action: { type: 'start-node', node }, isInitial: true });
+      known.add(node);
+    }
+    for (const node of known) {
+      if (!unreachable.has(node) && (nextPlace === 0 || !hasHearing)) {
+        const reason = `The browser has lost stored events of ${node}.`;
+        add(atUs, 'cluster', { type: 'action', action: { type: 'crash', node, reason, isUnreachable: true } });
+        unreachable.add(node);
+      }
+      if (hasHearing) add(atUs, node, { type: 'stream-changed', state: 'lost' });
+      unseen.add(node);
+    }
   };
-  if (holes.has(-1)) for (const node of known) lose(node, 0);
-  for (const { index, timed } of indexed) {
+  if (holes.has(-1)) markHole(0, 0);
+  for (const [place, { index, timed }] of indexed.entries()) {
     const { atUs, actor, event } = timed;
     const node = targetOf(timed);
-    if (event.type === 'action' && event.action.type === 'start-node') known.add(node);
-    else if (node.startsWith('n') && !known.has(node)) {
-      const action = { type: 'start-node', node } as const;
-      events.push({ atUs, actor: 'cluster', event: { type: 'action', action, isInitial: true } });
-      known.add(node);
-      lose(node, atUs);
+    const type = event.type === 'action' ? event.action.type : event.type;
+    if (type === 'start-node') known.add(node);
+    if (type === 'node-left') known.delete(node);
+    if (type === 'kill' || type === 'revive') unreachable.delete(node);
+    if (type === 'state-report' || type === 'started') {
+      if (unreachable.delete(node))
+        add(atUs, 'cluster', { type: 'action', action: { type: 'revive', node }, isContact: true });
+      unseen.delete(node);
     }
-    if (event.type === 'state-report' || event.type === 'started') unseen.delete(actor);
-    if (event.type !== 'stream-changed' || !unseen.has(actor)) events.push(timed);
-    if (event.type === 'node-left') known.delete(actor);
-    if (holes.has(index)) for (const one of known) lose(one, atUs);
+    if (type !== 'stream-changed' || !unseen.has(actor)) events.push(timed);
+    if (holes.has(index)) markHole(atUs, place + 1);
   }
   return events;
+}
+
+/** Returns the nodes that appear between that place and the next hole, although no event has started them. */
+function listUnannounced(
+  indexed: readonly IndexedEvent[],
+  fromPlace: number,
+  holes: ReadonlySet<number>,
+  known: ReadonlySet<NodeId>,
+): readonly NodeId[] {
+  const seen = new Set(known);
+  const unannounced: NodeId[] = [];
+  for (let place = fromPlace, next = indexed[place]; next !== undefined; place += 1, next = indexed[place]) {
+    const { event } = next.timed;
+    const node = targetOf(next.timed);
+    const isStart = event.type === 'action' && event.action.type === 'start-node';
+    if (node.startsWith('n') && !seen.has(node) && !isStart) unannounced.push(node);
+    seen.add(node);
+    if (holes.has(next.index)) break;
+  }
+  return unannounced;
 }

@@ -92,6 +92,7 @@ export class PageRecording {
     recorder.start(claiming, {
       nowUs: () => nowUs() - nodes.startedUs,
       findCompleteUs: () => nodes.findCompleteUs(),
+      isWaking: () => nodes.isWaking,
       describe: () => ({ identity: identify(), deviceNames, nodeCount: nodes.world?.nodes.length ?? 0 }),
       onLoss: () =>
         this.#tellProblem(`The browser has deleted what it had stored of this timeline. Before a reload, ${ADVICE}.`),

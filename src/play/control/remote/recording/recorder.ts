@@ -2,12 +2,12 @@ import { countOf } from '../../../../core/base/text.ts';
 import { MAX_ARCHIVED_EVENTS } from '../../../../core/timeline/archive/archive.ts';
 import { HeartbeatFilter, type IndexedEvent } from '../../../../core/timeline/archive/heartbeat-filter.ts';
 import { EventMerge } from '../../../../core/timeline/events/event-merge.ts';
-import { type TimelineEvent, timeOf } from '../../../../core/timeline/events/event.ts';
+import type { TimelineEvent } from '../../../../core/timeline/events/event.ts';
 import { ContactTracker } from '../../../../core/timeline/outages/contact-tracker.ts';
 import { describeStorageFailure, isQuotaError } from '../../browser/storage-words.ts';
 import type { PartRange, RecordingHead } from './recording-format.ts';
 import type { ClaimedRecording } from './recordings.ts';
-import { isWriteOrFault } from './write-or-fault.ts';
+import { isLossOfContact, isWriteOrFault } from './write-or-fault.ts';
 
 const WRITE_EVERY_MS = 500;
 /** Events of the page itself, such as a kill that a parent reports, can be dated this much earlier than they arrive. */
@@ -24,6 +24,8 @@ export interface RecorderPorts {
   readonly nowUs: () => number;
   /** The time before which no more events are expected. */
   readonly findCompleteUs: () => number;
+  /** True just after a sleep, a stall or a reload of the page. */
+  readonly isWaking: () => boolean;
   /** A cluster gets its id only when it is created, which can be after the page has attached. */
   readonly describe: () => Pick<RecordingHead, 'identity' | 'deviceNames'> & { readonly nodeCount: number };
   /** Called at most once, if the storage has lost what was written before. The storing goes on. */
@@ -36,7 +38,6 @@ interface OpenRecording {
   readonly claimed: ClaimedRecording;
   readonly ports: RecorderPorts;
   head: RecordingHead;
-  isKept: boolean;
   /** The number for the next thinned part. */
   nextThinned: number;
   /** Ends the claim. Undefined while the recorder is suspended. */
@@ -63,11 +64,10 @@ export class Recorder {
   readonly #complete: { readonly number: number; readonly events: readonly IndexedEvent[] }[] = [];
   /** The sizes of the parts that this recorder has stored. */
   readonly #partBytes = new Map<number, number>();
-  /** The events up to this time only say that the page was away. */
-  readonly #resumedUs: number;
   #open: OpenRecording | undefined;
   #hasHead: boolean;
   #isWhole = true;
+  #hasWriteOrFault = false;
   /** Never rejects. Undefined while nothing is being opened or written. */
   #work: Promise<void> | undefined;
   #writtenUs = -Infinity;
@@ -76,7 +76,6 @@ export class Recorder {
   /** Events wait until {@link start} or {@link close}. `afterUs` is the time of the last event that is stored already. */
   constructor(afterUs: number | undefined) {
     this.#merge = new EventMerge(afterUs);
-    this.#resumedUs = afterUs === undefined ? -Infinity : afterUs + 1;
     this.#hasHead = afterUs !== undefined;
   }
 
@@ -88,6 +87,9 @@ export class Recorder {
   add(stream: string, events: readonly TimelineEvent[]): void {
     this.#merge?.add(stream, events);
     const ports = this.#open?.ports;
+    // A page that has been away itself loses contact with all nodes, which is no fault of the cluster.
+    const counts = (timed: TimelineEvent): boolean => !isLossOfContact(timed) || ports?.isWaking() === false;
+    this.#hasWriteOrFault ||= events.some((timed) => isWriteOrFault(timed) && counts(timed));
     if (ports === undefined) return;
     if (this.#work === undefined) {
       // A hidden tab can run its timers only once a minute.
@@ -99,13 +101,12 @@ export class Recorder {
     this.#timer = setInterval(() => this.#write(), WRITE_EVERY_MS);
     this.#run(ports, async () => {
       const claimed = await claiming;
-      const { head, isKept, release } = claimed;
+      const { head, release } = claimed;
       // The first number is that of the undecided heartbeats.
       this.#open = {
         claimed,
         ports,
         head: { ...head, attachments: head.attachments + 1, nextPart: head.nextPart + 1 },
-        isKept,
         nextThinned: head.nextPart + 1,
         release,
       };
@@ -158,7 +159,6 @@ export class Recorder {
       const parts = new Map<number, readonly IndexedEvent[]>();
       open.head = this.#append(open.head, events, parts);
       this.#thin(open, parts);
-      open.isKept ||= claimed.isHosted && events.some((one) => timeOf(one) > this.#resumedUs && isWriteOrFault(one));
       await this.#store(open, parts);
       if (open.head.count < MAX_ARCHIVED_EVENTS) return;
       this.#fail(ports, `The browser stores at most ${countOf(MAX_ARCHIVED_EVENTS)} events of a timeline.`);
@@ -224,8 +224,9 @@ export class Recorder {
       nodeCount: Math.max(head.nodeCount ?? 0, nodeCount),
       deviceNames,
     };
+    const isKept = claimed.isKept || (claimed.isHosted && this.#hasWriteOrFault);
     if (store.ownId !== id) store.ownId = id;
-    const { hadHead } = await store.write(id, cipher.sealHead(open.head, open.isKept), sealed);
+    const { hadHead } = await store.write(id, cipher.sealHead(open.head, isKept), sealed);
     if (this.#hasHead && !hadHead && this.#isWhole) {
       this.#isWhole = false;
       ports.onLoss();

@@ -28,3 +28,7 @@ export function isWriteOrFault({ event }: TimelineEvent): boolean {
       return false;
   }
 }
+
+export function isLossOfContact({ event }: TimelineEvent): boolean {
+  return event.type === 'action' && event.action.type === 'crash' && event.action.isUnreachable === true;
+}

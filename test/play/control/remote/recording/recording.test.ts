@@ -1,18 +1,15 @@
-import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { TimelineEvent } from '../../../../../src/core/timeline/events/event.ts';
-import type { ClusterUpdate } from '../../../../../src/play/control/cluster-update.ts';
 import { defaultRunConfig } from '../../../../../src/core/run/run.ts';
 import { RecordingCipher } from '../../../../../src/play/control/remote/recording/recording-format.ts';
 import { noteUsedSecret } from '../../../../../src/play/control/remote/recording/page-secrets.ts';
+import { formatIdentity, isSameIdentity } from '../../../../../src/play/control/remote/recording/recording-identity.ts';
 import { RecordingList } from '../../../../../src/play/control/remote/recording/recording-list.ts';
-import { RemoteCluster } from '../../../../../src/play/control/remote/remote-cluster.ts';
 import { exportTimeline } from '../../../../../src/play/reports/formats.ts';
 import { Timeline } from '../../../../../src/core/timeline/timeline.ts';
-import { exportShown, openInPage, shownOf } from '../../../../support/reopened.ts';
-import { FakeCluster } from '../oracle/fake-cluster.ts';
-import { EPOCH_US } from '../oracle/fake-node.ts';
-import { TrueRun } from '../oracle/true-run.ts';
-import { MemoryRecordings, skipYields } from './memory-recordings.ts';
+import { openInPage } from '../../../../support/reopened.ts';
+import { failOver, listActions, startLesson } from './lesson.ts';
+import { skipYields } from './memory-recordings.ts';
 
 const HOUR_MS = 3_600_000;
 
@@ -21,63 +18,6 @@ beforeEach(() => {
   skipYields();
 });
 afterEach(() => void vi.useRealTimers());
-
-/** A cluster of three that plays these steps, and a browser. Its nodes throw if a page sends them anything by itself. */
-function startLesson(play: (run: TrueRun) => void = () => undefined) {
-  const run = new TrueRun(1, { nodes: 3 });
-  play(run);
-  const cluster = new FakeCluster({ run, faults: 'commands', troubles: [] });
-  const browser = new MemoryRecordings();
-  const frames = new Set<(nowMs: number) => void>();
-  const pass = async (milliseconds: number, stepMs = 100): Promise<void> => {
-    for (let passedMs = 0; passedMs < milliseconds; passedMs += stepMs) {
-      cluster.advance(cluster.nowMs + stepMs);
-      for (const draw of frames) draw(performance.now());
-      await vi.advanceTimersByTimeAsync(0);
-    }
-  };
-  const open = async ({ token = 'secret', recordings = browser.openPage() } = {}) => {
-    const attaching = RemoteCluster.attach({
-      address: `ws://${run.followers[0]}:1`,
-      token,
-      recordings,
-      openSocket: (url) => cluster.openSocket(url),
-      frames: (draw) => {
-        frames.add(draw);
-        return () => void frames.delete(draw);
-      },
-      nowUs: () => EPOCH_US + cluster.nowMs * 1_000,
-      clientName: 'page',
-    });
-    await pass(300, 5);
-    const page = await attaching;
-    onTestFinished(() => page.dispose());
-    const notices: Extract<ClusterUpdate, { type: 'notice' }>[] = [];
-    page.subscribe((update) => update.type === 'notice' && notices.push(update));
-    const { timeline } = shownOf(page);
-    /** Without notice, as a reload does. */
-    const close = (): Promise<void> => {
-      recordings.close();
-      return page.dispose();
-    };
-    return { page, notices, timeline, recordings, close, write: exportShown.bind(undefined, shownOf(page)) };
-  };
-  const age = (milliseconds: number): void => {
-    for (const one of browser.stored.values()) one.head = { ...one.head, savedMs: Date.now() - milliseconds };
-  };
-  return { run, browser, pass, open, age };
-}
-
-function failOver(run: TrueRun): void {
-  const { leader } = run;
-  run.act({ type: 'kill', node: leader });
-  run.wait(1_500);
-  run.act({ type: 'revive', node: leader });
-  run.settle(300);
-}
-
-const listActions = (events: readonly TimelineEvent[]): string[] =>
-  events.flatMap(({ event }) => (event.type === 'action' ? event.action.type : []));
 
 it('a reload keeps the start of a lesson without its old heartbeats, and its episode is told as before', async () => {
   const { pass, open } = startLesson(failOver);
@@ -260,4 +200,51 @@ it('without a token nothing is stored, and a full storage ends only the storing:
     'The browser’s storage is full. A reload loses the timeline from here on, so save it with Share and export. To make room, delete recordings in Runs.',
   ]);
   expect(timeline.view.atUs).toBeGreaterThan(4_000_000);
+});
+
+it('an identity depends on the values of the settings, and not on their order', () => {
+  const identify = (config: typeof defaultRunConfig) => formatIdentity({ cluster: 'a', config, unsupported: {} }, 'id');
+  const reversed = Object.fromEntries(Object.entries(defaultRunConfig).reverse()) as typeof defaultRunConfig;
+  expect(isSameIdentity(identify(defaultRunConfig), identify(reversed))).toBe(true);
+  expect(isSameIdentity(identify(defaultRunConfig), identify({ ...reversed, heartbeatMs: 7 }))).toBe(false);
+});
+
+it('the timeline goes on by the length of the absence, also on a page whose clock is behind or ahead', async () => {
+  const { pass, open, browser } = startLesson();
+  for (const [place, clockUs] of [0, -600e6, 0, -86_400e6].entries()) {
+    const { timeline, close } = await open({ clockUs });
+    await pass(1_700);
+    expect(timeline.view.atUs / 1e6).toBeCloseTo(3 * place + 1.8, 0);
+    await close();
+    await pass(1_000);
+  }
+  expect(browser.stored.size).toBe(1);
+});
+
+it('the cluster on the screen is recorded again after a new attachment has failed', async () => {
+  const { pass, open, browser } = startLesson((run) => {
+    run.wait(3_000);
+    failOver(run);
+  });
+  const first = await open();
+  await pass(1_000);
+  // The first connections introduce the cluster. The next one would continue the recording.
+  const failing = open({ recordings: first.recordings, maxSockets: 3 });
+  await expect(failing).rejects.toThrow('No node of a cluster can be reached');
+  await pass(6_000);
+  await first.close();
+  const later = await open();
+  expect(listActions(later.timeline.slice()).slice(0, 2)).toEqual(['kill', 'revive']);
+  expect([first.notices, later.notices, browser.stored.size]).toEqual([[], [], 1]);
+});
+
+it('a recording without a readable part does not keep the page from the next one', async () => {
+  const { pass, open, browser } = startLesson(failOver);
+  const [first, second] = [await open(), await open()];
+  await pass(4_000);
+  await Promise.all([first.close(), second.close()]);
+  browser.stored.get(first.recordings.ownId ?? '')?.parts.clear();
+  const later = await open();
+  expect(listActions(later.timeline.slice())).toContain('kill');
+  expect(later.notices).toEqual([]);
 });

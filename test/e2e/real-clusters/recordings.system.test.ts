@@ -1,0 +1,168 @@
+import type { Locator, Page } from 'playwright-core';
+import { expect, it, onTestFinished } from 'vitest';
+import { Room } from '../../adapter/hosted/room.ts';
+import { startCluster } from '../../cli/run-whitewater.ts';
+import { WAIT_MS } from '../../support/eventually.ts';
+import { getEvents, getStatus, saveExport, saveShared, writeUntilCommitted } from '../support/playground.ts';
+import { openCalmPlayground, waitForStatus } from './calm-page.ts';
+
+const HOUR_MS = 3_600_000;
+
+async function host(...args: readonly string[]): Promise<Room> {
+  const room = new Room();
+  onTestFinished(() => room.end());
+  await room.host(...args);
+  return room;
+}
+
+/** Moves the time of day, as a sleep does in most browsers. */
+const moveTimeOfDay = (byMs: number): string => `{ const { now } = Date; Date.now = () => now() + ${byMs}; }`;
+
+/** For a page that starts that much later. */
+const moveClocks = (byMs: number): string => `${moveTimeOfDay(byMs)}
+  Object.defineProperty(performance, 'timeOrigin', { value: performance.timeOrigin + ${byMs}, configurable: true });`;
+
+/** Resolves when the recording of that tab has all that has happened until now. */
+async function waitUntilStored(page: Page): Promise<void> {
+  const savedMs = `new Promise((resolve) => {
+    indexedDB.open('whitewater/recordings').onsuccess = ({ target: { result: database } }) => {
+      const reading = database.transaction('recordings').objectStore('recordings').get('head/' + sessionStorage['whitewater.recording']);
+      reading.onsuccess = () => resolve(reading.result?.savedMs ?? 0);
+      database.close();
+    };
+  })`;
+  const nowMs = await page.evaluate(() => Date.now());
+  await page.waitForFunction(() => sessionStorage.getItem('whitewater.recording'));
+  await expect.poll(() => page.evaluate(savedMs), { timeout: WAIT_MS }).toBeGreaterThan(nowMs + 2_000);
+}
+
+async function showEntries(page: Page): Promise<Locator> {
+  await page.getByRole('tab', { name: 'Runs' }).click();
+  const entries = page.locator('section.runs li');
+  await entries.first().waitFor();
+  return entries;
+}
+
+async function chooseInMenu(entry: Locator, item: string): Promise<void> {
+  await entry.getByRole('button', { name: /^More for/ }).click();
+  await entry.page().getByRole('menuitem', { name: item }).click();
+}
+
+async function listWrites(page: Page): Promise<readonly string[]> {
+  const operations = (await getEvents(page)).flatMap(({ event }) =>
+    event.type === 'request-submitted' ? event.operation : [],
+  );
+  return [...new Set(operations.flatMap((operation) => (operation.type === 'set' ? operation.value : [])))];
+}
+
+it('the lesson of a second tab opens beside the cluster, which goes on, and outlasts Start over', async () => {
+  const room = await host('--nodes', '3');
+  const { page: first, context } = await openCalmPlayground({ path: room.hostPage });
+  await waitUntilStored(first);
+  const { page: second } = await openCalmPlayground({ context, path: room.invitation });
+  await first.close();
+  await writeUntilCommitted(second, 'lesson');
+  await waitUntilStored(second);
+  await second.close();
+
+  const { page, pageErrors } = await openCalmPlayground({ context, path: room.invitation });
+  const entries = await showEntries(page);
+  expect(await entries.allInnerTexts()).toEqual([
+    expect.stringMatching(/^Recording of .*3 nodes · \d+ kB · kept until/s),
+  ]);
+  await page.getByRole('button', { name: 'Run a node' }).click();
+  await page.getByRole('button', { name: 'Join as a node' }).click();
+  const { clock } = await waitForStatus(page, 'the tab runs a node', (now) => now.clock.real?.member !== undefined);
+  await page.getByRole('dialog').waitFor({ state: 'detached' });
+  await entries.getByRole('button', { name: 'Open' }).click();
+  await page.getByText('This is the recording of a real cluster.').waitFor();
+  expect(await listWrites(page)).toEqual(['lesson']);
+  await expect(page.evaluate(() => whitewater.kill('n2'))).rejects.toThrow('file');
+  expect(await page.getByRole('button', { name: /^(Slow motion|Invite|Leave|Start over|Detach)/ }).count()).toBe(0);
+  await room.runUntilDone('lectern', 'put', 'meanwhile', '1');
+  await page.getByRole('button', { name: 'Back to the real cluster' }).click();
+  await waitForStatus(page, 'the node of the tab has the write', ({ nodes }) =>
+    nodes.some(({ id, store }) => id === clock.real?.member && store['meanwhile'] === '1'),
+  );
+  expect(await saveExport(page, 'csv')).toContain('meanwhile');
+
+  await page.getByRole('button', { name: 'Invite' }).click();
+  await page.getByRole('button', { name: 'Start over' }).click();
+  await page.waitForFunction((old) => localStorage.getItem('whitewater.invitation') !== old, room.secret);
+  await page.getByRole('img', { name: 'QR code of the invitation' }).waitFor();
+  await page.reload();
+  const readStorage = () => page.evaluate(() => JSON.stringify([localStorage, sessionStorage]));
+  await expect.poll(async () => (await showEntries(page)).count(), { timeout: WAIT_MS }).toBe(2);
+  expect(await readStorage()).not.toContain(room.secret);
+  for (const left of [1, 0]) {
+    expect(await readStorage()).toMatch(/recording-keys":"\w/);
+    await chooseInMenu(entries.first(), 'Delete');
+    await expect.poll(() => entries.count(), { timeout: WAIT_MS }).toBe(left);
+  }
+  await expect.poll(readStorage).not.toMatch(/recording-keys":"\w/);
+  await page.locator('section.runs').getByRole('button', { name: 'Undo' }).click();
+  await entries.getByRole('button', { name: 'Open' }).click();
+  await page.getByText('This is the recording of a real cluster.').waitFor();
+  expect(pageErrors).toEqual([]);
+});
+
+it('a lesson of three machines is exported with their names from the host alone, 40 days later', async () => {
+  const room = await host();
+  await Promise.all([room.join('lab-07'), room.join('lab-12')]);
+  const { page: lesson, context } = await openCalmPlayground({ path: room.hostPage });
+  await writeUntilCommitted(lesson, 'lesson');
+  await waitUntilStored(lesson);
+  await lesson.close();
+  for (const machine of ['lab-07', 'lab-12', 'lectern']) await room.stop(machine);
+
+  await room.host();
+  const { page } = await openCalmPlayground({
+    context,
+    path: room.hostPage,
+    initScript: moveClocks(40 * 24 * HOUR_MS),
+  });
+  await page.getByText('A new timeline starts. Runs has the earlier one').waitFor();
+  await page.reload();
+  await chooseInMenu(await showEntries(page), 'Export');
+  const report = (await saveShared(page.getByRole('dialog', { name: 'Share and export' }))).toString();
+  expect(['set x to lesson', 'lab-07', 'lab-12'].filter((words) => !report.includes(words))).toEqual([]);
+});
+
+it('a timeline keeps the length of a sleep, goes on when the clock is set back, and names what the browser deletes', async () => {
+  const { command, pages } = await startCluster(3, ['--faults']);
+  onTestFinished(() => command.end());
+  const path = pages[0] ?? '';
+  const { page, context } = await openCalmPlayground({ path });
+  const readHours = async (): Promise<number> => (await getStatus(page)).clock.nowUs / 1_000 / HOUR_MS;
+  const reloadWith = async (script: string, value: string): Promise<void> => {
+    await waitUntilStored(page);
+    await page.addInitScript(script);
+    await page.reload();
+    await page.waitForFunction(() => 'whitewater' in globalThis);
+    await writeUntilCommitted(page, value);
+  };
+  await writeUntilCommitted(page, 'early');
+  await page.evaluate(moveTimeOfDay(2 * HOUR_MS));
+  await expect.poll(readHours, { timeout: WAIT_MS }).toBeCloseTo(2, 1);
+  await reloadWith(moveClocks(2 * HOUR_MS), 'awake');
+  expect(await readHours()).toBeCloseTo(2, 1);
+  await reloadWith(moveClocks(-5 * HOUR_MS), 'set back');
+  expect(await readHours()).toBeCloseTo(2, 1);
+  expect(await listWrites(page)).toEqual(['early', 'awake', 'set back']);
+
+  // One transaction empties the store, so that the page's next write does not fail by chance.
+  await page.evaluate(`new Promise((resolve) => {
+    indexedDB.open('whitewater/recordings').onsuccess = ({ target: { result: database } }) => {
+      database.transaction('recordings', 'readwrite').objectStore('recordings').clear().onsuccess = resolve;
+      database.close();
+    };
+  })`);
+  await page.getByText('The browser has deleted what it had stored of this timeline.').waitFor();
+  await writeUntilCommitted(page, 'late');
+  await waitUntilStored(page);
+  await page.reload();
+  await page.getByText('The browser has lost a part of this timeline.').waitFor();
+  expect(await listWrites(page)).toEqual(['late']);
+  expect(await saveExport(page, 'markdown')).toMatch(/For 7\d{3}\.\d+ s, the page heard too few nodes/);
+  await context.close();
+});

@@ -1,0 +1,78 @@
+import { onTestFinished, vi } from 'vitest';
+import type { TimelineEvent } from '../../../../../src/core/timeline/events/event.ts';
+import type { ClusterUpdate } from '../../../../../src/play/control/cluster-update.ts';
+import { RemoteCluster } from '../../../../../src/play/control/remote/remote-cluster.ts';
+import { exportShown, shownOf } from '../../../../support/reopened.ts';
+import { FakeCluster } from '../oracle/fake-cluster.ts';
+import { EPOCH_US } from '../oracle/fake-node.ts';
+import { TrueRun } from '../oracle/true-run.ts';
+import { MemoryRecordings } from './memory-recordings.ts';
+
+/** A cluster of three that plays these steps, and a browser. Its nodes throw if a page sends them anything by itself. */
+export function startLesson(play: (run: TrueRun) => void = () => undefined) {
+  const run = new TrueRun(1, { nodes: 3 });
+  play(run);
+  const cluster = new FakeCluster({ run, faults: 'commands', troubles: [] });
+  const browser = new MemoryRecordings();
+  const frames = new Set<(nowMs: number) => void>();
+  const pass = async (milliseconds: number, stepMs = 100): Promise<void> => {
+    for (let passedMs = 0; passedMs < milliseconds; passedMs += stepMs) {
+      cluster.advance(cluster.nowMs + stepMs);
+      for (const draw of frames) draw(performance.now());
+      await vi.advanceTimersByTimeAsync(0);
+    }
+  };
+  /** `clockUs` is how far the clock of this page is ahead. After `maxSockets`, it can open no further one. */
+  const open = async ({
+    token = 'secret',
+    recordings = browser.openPage(),
+    clockUs = 0,
+    maxSockets = Infinity,
+  } = {}) => {
+    let sockets = 0;
+    const attaching = RemoteCluster.attach({
+      address: `ws://${run.followers[0]}:1`,
+      token,
+      recordings,
+      openSocket: (url) => {
+        sockets += 1;
+        if (sockets > maxSockets) throw new Error('The network is gone.');
+        return cluster.openSocket(url);
+      },
+      frames: (draw) => {
+        frames.add(draw);
+        return () => void frames.delete(draw);
+      },
+      nowUs: () => EPOCH_US + clockUs + cluster.nowMs * 1_000,
+      clientName: 'page',
+    });
+    attaching.catch(() => undefined);
+    await pass(300, 5);
+    const page = await attaching;
+    onTestFinished(() => page.dispose());
+    const notices: Extract<ClusterUpdate, { type: 'notice' }>[] = [];
+    page.subscribe((update) => update.type === 'notice' && notices.push(update));
+    const { timeline } = shownOf(page);
+    /** Without notice, as a reload does. */
+    const close = (): Promise<void> => {
+      recordings.close();
+      return page.dispose();
+    };
+    return { page, notices, timeline, recordings, close, write: exportShown.bind(undefined, shownOf(page)) };
+  };
+  const age = (milliseconds: number): void => {
+    for (const one of browser.stored.values()) one.head = { ...one.head, savedMs: Date.now() - milliseconds };
+  };
+  return { run, browser, pass, open, age };
+}
+
+export function failOver(run: TrueRun): void {
+  const { leader } = run;
+  run.act({ type: 'kill', node: leader });
+  run.wait(1_500);
+  run.act({ type: 'revive', node: leader });
+  run.settle(300);
+}
+
+export const listActions = (events: readonly TimelineEvent[]): string[] =>
+  events.flatMap(({ event }) => (event.type === 'action' ? event.action.type : []));

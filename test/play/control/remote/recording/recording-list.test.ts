@@ -1,0 +1,127 @@
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import type { Action } from '../../../../../src/core/run/action.ts';
+import { defaultRunConfig } from '../../../../../src/core/run/run.ts';
+import type { TimelineEvent } from '../../../../../src/core/timeline/events/event.ts';
+import { deleteExpired } from '../../../../../src/play/control/remote/recording/expiry.ts';
+import { INVITATION_KEY, readKeptKeys } from '../../../../../src/play/control/remote/recording/page-secrets.ts';
+import { Recorder } from '../../../../../src/play/control/remote/recording/recorder.ts';
+import { RecordingCipher } from '../../../../../src/play/control/remote/recording/recording-format.ts';
+import { keepKeysBefore } from '../../../../../src/play/control/remote/recording/recording-keys.ts';
+import { RecordingList } from '../../../../../src/play/control/remote/recording/recording-list.ts';
+import { Recordings } from '../../../../../src/play/control/remote/recording/recordings.ts';
+import { stubStorage } from '../../../../promises/stub-storage.ts';
+import { MemoryRecordings } from './memory-recordings.ts';
+
+const DAY_MS = 86_400_000;
+const INVITATION = 'the invitation';
+
+const act = (action: Action): TimelineEvent => ({ atUs: 2e6, actor: 'cluster', event: { type: 'action', action } });
+const kill = act({ type: 'kill', node: 'n2' });
+const join = act({ type: 'start-node', node: 'n6' });
+const loss = act({ type: 'crash', node: 'n2', reason: 'No answer.', isUnreachable: true });
+const append = (operation: object): TimelineEvent => {
+  const command = { client: 'guest', sequence: 1, firstUnanswered: 1, operation };
+  const entries = [{ type: 'command', index: 1, term: 1, command } as const];
+  return { atUs: 2e6, actor: 'n1', event: { type: 'entries-appended', entries, from: undefined } };
+};
+
+let browser: MemoryRecordings;
+let items: Map<string, string>;
+let list: RecordingList;
+
+beforeEach(() => {
+  vi.useFakeTimers({ toFake: ['Date'] });
+  browser = new MemoryRecordings();
+  list = new RecordingList(browser.openPage());
+  items = stubStorage().set(INVITATION_KEY, INVITATION);
+});
+afterEach(() => {
+  vi.useRealTimers();
+  vi.unstubAllGlobals();
+  vi.restoreAllMocks();
+});
+
+/** Resolves to the id of a recording of that event. */
+async function record(event: TimelineEvent, { token = INVITATION, isWaking = false } = {}): Promise<string> {
+  const recordings = new Recordings(browser.openPage(), token, token === INVITATION);
+  const claiming = recordings.begin('cluster', defaultRunConfig, Date.now() * 1_000);
+  const recorder = new Recorder(undefined);
+  recorder.start(claiming, {
+    nowUs: () => 3e6,
+    findCompleteUs: () => 3e6,
+    isWaking: () => isWaking,
+    describe: () => ({ identity: 'cluster', nodeCount: 5, deviceNames: { n1: 'lectern' } }),
+    onLoss: () => expect.unreachable(),
+    onEnd: (reason) => expect.unreachable(reason),
+  });
+  await vi.waitUntil(() => recorder.identity);
+  recorder.add(event.actor, [event]);
+  expect(await recorder.close()).toBe(true);
+  return (await claiming).id;
+}
+
+async function cleanUpAfter(days: number): Promise<readonly string[]> {
+  vi.setSystemTime(Date.now() + days * DAY_MS);
+  await deleteExpired(browser.openPage());
+  return [...browser.stored.keys()];
+}
+
+it('only a hosted recording with a write or a fault outlasts 30 days, also on a page without its key', async () => {
+  const kept = [await record(kill), await record(loss), await record(append({ type: 'set', key: 'x', value: '1' }))];
+  await record(join);
+  await record(append({ type: 'get', key: 'x' }));
+  await record(loss, { isWaking: true });
+  await record(kill, { token: 'a token' });
+  items.clear();
+  expect(await cleanUpAfter(29)).toHaveLength(7);
+  expect(await cleanUpAfter(2)).toEqual(kept);
+  expect(await cleanUpAfter(1_000)).toEqual(kept);
+  expect(await list.read()).toEqual({ recordings: [], unreadable: kept });
+});
+
+it('the clean-up reads the events of a hosted recording of 2.0.0 to tell whether it stays', async () => {
+  const lesson = await record(kill);
+  await record(join);
+  await record(kill, { token: 'a token' });
+  for (const stored of browser.stored.values()) stored.head = { ...stored.head, isKept: undefined };
+  expect((await list.read()).recordings).toMatchObject([{ mayStay: true }, { mayStay: true }]);
+  expect(await cleanUpAfter(31)).toEqual([lesson]);
+  expect((await list.read()).recordings).toMatchObject([{ expiryMs: undefined, mayStay: false }]);
+});
+
+it('the list decrypts no events, and leaves out a recording that an open page writes', async () => {
+  const startMs = Date.now();
+  const [idle, busy] = [await record(join), await record(kill)];
+  await browser.openPage().claim(busy);
+  const openPart = vi.spyOn(RecordingCipher.prototype, 'openPart');
+  const { parts, head } = browser.stored.get(idle) ?? expect.unreachable();
+  const facts = { startMs, lengthUs: 2e6, nodeCount: 5, sizeBytes: parts.get(1)?.length, mayStay: false };
+  expect((await list.read()).recordings).toEqual([{ id: idle, ...facts, expiryMs: head.savedMs + 30 * DAY_MS }]);
+  expect(openPart).not.toHaveBeenCalled();
+  await expect(list.delete(busy)).rejects.toThrow('An open page is writing');
+});
+
+it('the key of a replaced invitation stays until its last recording is deleted, and returns with Undo', async () => {
+  const [first, second] = [await record(kill), await record(kill)];
+  keepKeysBefore('the next one');
+  items.set(INVITATION_KEY, 'the next one');
+  expect(JSON.stringify([...items])).not.toContain(INVITATION);
+  const { clock } = await (await list.open(first, 'Lesson')).status();
+  expect(clock.file).toMatchObject({ name: 'Lesson', origin: 'real', deviceNames: { n1: 'lectern' } });
+
+  await list.delete(first);
+  expect(readKeptKeys()).toHaveLength(1);
+  const restore = await list.delete(second);
+  expect([readKeptKeys(), browser.stored.size]).toEqual([[], 0]);
+  await restore();
+  expect(await (await list.open(second, 'Lesson')).events()).toMatchObject([kill]);
+});
+
+it('a kept key goes when its last recording expires', async () => {
+  await record(join);
+  keepKeysBefore('the next one');
+  await cleanUpAfter(29);
+  expect(readKeptKeys()).toHaveLength(1);
+  await cleanUpAfter(2);
+  expect(readKeptKeys()).toEqual([]);
+});
