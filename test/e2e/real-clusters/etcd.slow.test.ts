@@ -45,9 +45,13 @@ describe('A cluster of etcd', () => {
       await waitForStatus(page, 'the old leader has caught up', ({ nodes: all }) =>
         all.every(({ status, store }) => status === 'up' && store['x'] === '6'),
       );
-      await page.reload();
-      await waitForScripting(page);
-      await expect.poll(async () => JSON.stringify(await getEvents(page))).toMatch(/request-submitted[^}]*"value":"5"/);
+      for (let reloads = 0; reloads < 3; reloads += 1) {
+        await page.reload();
+        await waitForScripting(page);
+        await expect
+          .poll(async () => JSON.stringify(await getEvents(page)))
+          .toMatch(/request-submitted[^}]*"value":"5"/);
+      }
       expect(pageErrors).toEqual([]);
     } finally {
       await command.end();

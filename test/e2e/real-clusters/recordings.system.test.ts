@@ -130,7 +130,7 @@ it('a lesson of three machines is exported with their names from the host alone,
 
 it('a timeline keeps the length of a sleep, goes on when the clock is set back, and names what the browser deletes', async () => {
   const { command, pages } = await startCluster(3, ['--faults']);
-  onTestFinished(() => command.end());
+  onTestFinished(async () => void (await command.end()));
   const path = pages[0] ?? '';
   const { page, context } = await openCalmPlayground({ path });
   const readHours = async (): Promise<number> => (await getStatus(page)).clock.nowUs / 1_000 / HOUR_MS;

@@ -117,7 +117,7 @@ const screenItems: readonly (PaletteItem & { readonly programLimit?: string })[]
   requestItem('Open file…', 'Run', 'open-run'),
   requestItem('Save picture or animation…', 'Run', 'picture'),
   requestItem('Look inside a node: its state and decisions', 'Run', 'node'),
-  requestItem('Saved runs and branches', 'Run', 'runs'),
+  requestItem('Saved runs, branches and recordings', 'Run', 'runs'),
   {
     ...requestItem('Analyze typed logs: can this happen, who can win, what is safe?', 'Run', 'edit-logs'),
     keywords: ['edit logs', 'who can become leader?'],

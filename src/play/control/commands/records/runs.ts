@@ -30,7 +30,7 @@ export const runCommands: readonly CommandRecord[] = [
     name: 'runs',
     usage: 'runs',
     example: 'runs',
-    summary: 'list the saved runs and their branches',
+    summary: 'list the saved runs and the recordings of real clusters',
     ...common,
     parse: withoutArguments({ type: 'runs' }),
     print: printType('runs'),

@@ -147,7 +147,7 @@ export class Recorder {
   #write(givenUs?: number): void {
     const [open, merge] = [this.#open, this.#merge];
     if (open?.release === undefined || merge === undefined || this.#work !== undefined) return;
-    const { claimed, ports } = open;
+    const { ports } = open;
     this.#writtenUs = ports.nowUs();
     this.#run(ports, async () => {
       const nowUs = ports.nowUs();
