@@ -176,7 +176,7 @@ it('Full storage is named as the browser’s, and after room is made a reload ke
   await expect
     .poll(notices)
     .toEqual([
-      'The browser’s storage is full. A reload can lose this run, so save it with Share and export.',
+      'The browser’s storage is full. A reload can lose this run, so save it with Share and export. To make room, delete entries of Runs.',
       expect.stringMatching(/^n\d.* stopped, because the browser’s storage was full\. Save the run with Share/),
     ]);
 

@@ -1,6 +1,6 @@
 import type { TimelineEvent } from '../../../core/timeline/events/event.ts';
 import { type Run, RUN_VERSION } from '../../../core/run/run.ts';
-import { describeStorageFailure } from '../browser/storage-words.ts';
+import { describeRoom, describeStorageFailure } from '../browser/storage-words.ts';
 import type { ActionLog } from './action-log.ts';
 import type { Recording, RunJournal, RunMoment, RunStart } from './journal.ts';
 
@@ -146,7 +146,8 @@ export class JournalWriter {
       this.#failedMs = this.#options.wallMs();
       if (this.#hasFailed) return;
       this.#hasFailed = true;
-      this.#onProblem(`${describeStorageFailure(error)} A reload can lose this run, so save it with Share and export.`);
+      const advice = `A reload can lose this run, so save it with Share and export.${describeRoom(error)}`;
+      this.#onProblem(`${describeStorageFailure(error)} ${advice}`);
     }
   }
 }

@@ -97,8 +97,9 @@ export function markHoles(
     if (type === 'node-left') known.delete(node);
     if (type === 'kill' || type === 'revive') unreachable.delete(node);
     if (type === 'state-report' || type === 'started') {
-      if (unreachable.delete(node))
+      if (unreachable.delete(node)) {
         add(atUs, 'cluster', { type: 'action', action: { type: 'revive', node }, isContact: true });
+      }
       unseen.delete(node);
     }
     if (type !== 'stream-changed' || !unseen.has(actor)) events.push(timed);

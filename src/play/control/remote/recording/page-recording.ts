@@ -1,4 +1,4 @@
-import { describeStorageFailure } from '../../browser/storage-words.ts';
+import { describeRoom, describeStorageFailure } from '../../browser/storage-words.ts';
 import type { ClusterUpdate } from '../../cluster-update.ts';
 import type { NodeId } from '../../../../core/raft/types.ts';
 import type { ClusterIntroduction, RemoteNodes } from '../remote-nodes.ts';
@@ -96,10 +96,8 @@ export class PageRecording {
       describe: () => ({ identity: identify(), deviceNames, nodeCount: nodes.world?.nodes.length ?? 0 }),
       onLoss: () =>
         this.#tellProblem(`The browser has deleted what it had stored of this timeline. Before a reload, ${ADVICE}.`),
-      onEnd: (reason, isFull) => {
-        const room = isFull ? ' To make room, delete recordings in Runs.' : '';
-        this.#tellProblem(`${reason} A reload loses the timeline from here on, so ${ADVICE}.${room}`);
-      },
+      onEnd: (reason, error) =>
+        this.#tellProblem(`${reason} A reload loses the timeline from here on, so ${ADVICE}.${describeRoom(error)}`),
     });
   }
 

@@ -4,7 +4,7 @@ import { HeartbeatFilter, type IndexedEvent } from '../../../../core/timeline/ar
 import { EventMerge } from '../../../../core/timeline/events/event-merge.ts';
 import type { TimelineEvent } from '../../../../core/timeline/events/event.ts';
 import { ContactTracker } from '../../../../core/timeline/outages/contact-tracker.ts';
-import { describeStorageFailure, isQuotaError } from '../../browser/storage-words.ts';
+import { describeStorageFailure } from '../../browser/storage-words.ts';
 import type { PartRange, RecordingHead } from './recording-format.ts';
 import type { ClaimedRecording } from './recordings.ts';
 import { isLossOfContact, isWriteOrFault } from './write-or-fault.ts';
@@ -30,8 +30,8 @@ export interface RecorderPorts {
   readonly describe: () => Pick<RecordingHead, 'identity' | 'deviceNames'> & { readonly nodeCount: number };
   /** Called at most once, if the storage has lost what was written before. The storing goes on. */
   readonly onLoss: () => void;
-  /** Called at most once, with the reason as a sentence. `isFull`: the storage has no room. */
-  readonly onEnd: (reason: string, isFull: boolean) => void;
+  /** Called at most once, with the reason as a sentence, and the error of the storage if there is one. */
+  readonly onEnd: (reason: string, error: unknown) => void;
 }
 
 interface OpenRecording {
@@ -238,14 +238,14 @@ export class Recorder {
     // Later, because the work can add events.
     this.#work = Promise.resolve()
       .then(work)
-      .catch((error: unknown) => this.#fail(ports, describeStorageFailure(error), isQuotaError(error)))
+      .catch((error: unknown) => this.#fail(ports, describeStorageFailure(error), error))
       .finally(() => (this.#work = undefined));
   }
 
-  #fail({ onEnd }: RecorderPorts, reason: string, isFull = false): void {
+  #fail({ onEnd }: RecorderPorts, reason: string, error?: unknown): void {
     if (this.#merge === undefined) return;
     this.#end();
-    onEnd(reason, isFull);
+    onEnd(reason, error);
   }
 
   #end(): void {

@@ -128,8 +128,9 @@ it('a recording without a readable part is named, and a new one is stored', asyn
   const first = await open();
   await pass(2_000);
   await first.close();
-  for (const { parts } of browser.stored.values())
+  for (const { parts } of browser.stored.values()) {
     for (const number of parts.keys()) parts.set(number, new Uint8Array(99));
+  }
   const second = await open();
   await pass(2_000);
   expect(second.notices.map(({ message }) => message)).toEqual([
@@ -197,7 +198,7 @@ it('without a token nothing is stored, and a full storage ends only the storing:
   browser.failure = new DOMException('', 'QuotaExceededError');
   await pass(3_000);
   expect(notices.map(({ message }) => message)).toEqual([
-    'The browser’s storage is full. A reload loses the timeline from here on, so save it with Share and export. To make room, delete recordings in Runs.',
+    'The browser’s storage is full. A reload loses the timeline from here on, so save it with Share and export. To make room, delete entries of Runs.',
   ]);
   expect(timeline.view.atUs).toBeGreaterThan(4_000_000);
 });
