@@ -2,14 +2,40 @@ import { onTestFinished, vi } from 'vitest';
 import type { TimelineEvent } from '../../../../../src/core/timeline/events/event.ts';
 import type { ClusterUpdate } from '../../../../../src/play/control/cluster-update.ts';
 import { RemoteCluster } from '../../../../../src/play/control/remote/remote-cluster.ts';
-import { exportShown, shownOf } from '../../../../support/reopened.ts';
+import { exportShown, type Shown, shownOf } from '../../../../support/reopened.ts';
 import { FakeCluster } from '../oracle/fake-cluster.ts';
 import { EPOCH_US } from '../oracle/fake-node.ts';
 import { TrueRun } from '../oracle/true-run.ts';
 import { MemoryRecordings } from './memory-recordings.ts';
 
+interface PageOptions {
+  readonly token?: string;
+  readonly recordings?: ReturnType<MemoryRecordings['openPage']>;
+  /** How far the clock of this page is ahead. */
+  readonly clockUs?: number;
+  /** After these, the page can open no further socket. */
+  readonly maxSockets?: number;
+}
+
+interface LessonPage {
+  readonly page: RemoteCluster;
+  readonly notices: readonly Extract<ClusterUpdate, { type: 'notice' }>[];
+  readonly timeline: Shown['timeline'];
+  readonly recordings: ReturnType<MemoryRecordings['openPage']>;
+  readonly close: () => Promise<void>;
+  readonly write: (format: Parameters<typeof exportShown>[1], filter?: Parameters<typeof exportShown>[2]) => string;
+}
+
+interface Lesson {
+  readonly browser: MemoryRecordings;
+  readonly pass: (milliseconds: number) => Promise<void>;
+  readonly open: (options?: PageOptions) => Promise<LessonPage>;
+  /** Makes each stored recording that old. */
+  readonly age: (milliseconds: number) => void;
+}
+
 /** A cluster of three that plays these steps, and a browser. Its nodes throw if a page sends them anything by itself. */
-export function startLesson(play: (run: TrueRun) => void = () => undefined) {
+export function startLesson(play: (run: TrueRun) => void = () => undefined): Lesson {
   const run = new TrueRun(1, { nodes: 3 });
   play(run);
   const cluster = new FakeCluster({ run, faults: 'commands', troubles: [] });
@@ -22,13 +48,12 @@ export function startLesson(play: (run: TrueRun) => void = () => undefined) {
       await vi.advanceTimersByTimeAsync(0);
     }
   };
-  /** `clockUs` is how far the clock of this page is ahead. After `maxSockets`, it can open no further one. */
   const open = async ({
     token = 'secret',
     recordings = browser.openPage(),
     clockUs = 0,
     maxSockets = Infinity,
-  } = {}) => {
+  }: PageOptions = {}) => {
     let sockets = 0;
     const attaching = RemoteCluster.attach({
       address: `ws://${run.followers[0]}:1`,
@@ -63,7 +88,7 @@ export function startLesson(play: (run: TrueRun) => void = () => undefined) {
   const age = (milliseconds: number): void => {
     for (const one of browser.stored.values()) one.head = { ...one.head, savedMs: Date.now() - milliseconds };
   };
-  return { run, browser, pass, open, age };
+  return { browser, pass, open, age };
 }
 
 export function failOver(run: TrueRun): void {
