@@ -38,13 +38,14 @@ import {
   NEW_CLUSTER_VIEW,
   OWN_VIEW,
   readStoredView,
+  type RunView,
   setView,
   type StartPage,
   storeViewsOf,
   type TabView,
 } from './state/tab-view.ts';
 import { isNewClusterWished } from '../play/control/workers/new-cluster-wish.ts';
-import { takeIsBesideOtherTab } from '../play/control/workers/node-database.ts';
+import { hasLostLinkJournal, takeIsBesideOtherTab } from '../play/control/workers/node-database.ts';
 
 // In a browser that is too old, a sentence has replaced it. The address then stays whole, so that another browser can open it.
 const root = document.querySelector('#root');
@@ -227,6 +228,20 @@ async function startReplayed(open: (startWith: StartPage<WiredPlayground>) => Pr
   }
 }
 
+/** Restores the run from the tab's journal. If another tab has that, only the saved runs have the person's changes. */
+async function startRestored(view: RunView): Promise<void> {
+  if (view === NEW_CLUSTER_VIEW || !(await hasLostLinkJournal())) {
+    start(createWorkerCluster('last'), { view });
+    return;
+  }
+  const playground = start(createWorkerCluster());
+  const { savedId } = view;
+  if (savedId === undefined || NAMES_RUN.test(location.hash)) return;
+  const reopen = async (): Promise<void> =>
+    (await import('./state/runs/open-saved.ts')).reopenBeside(playground, savedId);
+  playground.actions.attempt(() => playground.awaitRun(reopen));
+}
+
 /** Shows the reports of the `whitewater open --follow` that serves this page. */
 function startReports(): void {
   const { actions, store } = start(createWorkerCluster());
@@ -250,7 +265,7 @@ async function startView(view: TabView): Promise<void> {
     case 'own':
       return void start(createWorkerCluster());
     case 'run':
-      return void start(createWorkerCluster('last'), { view });
+      return startRestored(view);
     case 'link':
       return startReplayed(async (startWith) => (await import('./shell/open-link.ts')).openLinkedRun(startWith, view));
     case 'challenge':

@@ -36,6 +36,8 @@ const viewSchema: v.GenericSchema<unknown, TabView> = v.variant('type', [
   v.object({
     type: v.literal('run'),
     ...besideFields,
+    // The reload has ended the preparation.
+    original: v.optional(text, NO_ACTIONS),
     typed: v.optional(v.object(typedFields)),
     question: v.optional(text),
   }),
@@ -45,6 +47,7 @@ const viewSchema: v.GenericSchema<unknown, TabView> = v.variant('type', [
     ...besideFields,
     ...challengeFields,
     savedAs: v.optional(v.picklist(['solved', 'unsolved'])),
+    wasSolved: v.optional(v.boolean()),
     attemptId: v.optional(text),
   }),
 ]);

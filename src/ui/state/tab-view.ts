@@ -11,6 +11,8 @@ interface BesideRun {
   readonly title: string;
   /** The digest of its actions before the person's changes. Undefined while the page still prepares the run. */
   readonly original?: string | undefined;
+  /** The digest of the run to which Redo leads in the end. No reload needs it. */
+  readonly beforeUndo?: string | undefined;
   /** The saved run that it continues. */
   readonly savedId?: string | undefined;
   readonly isFromLink?: boolean | undefined;
@@ -66,7 +68,7 @@ export type StartPage<Page> = (control: ClusterControl, view: BesideView) => Pag
 
 export const OWN_VIEW: TabView = { type: 'own' };
 
-/** A new cluster in place of a run beside the own one. Each action in it is a change. */
+/** A new cluster in place of a run beside the own one. Its original is `NO_ACTIONS`, whose file is not part of the first screen. */
 export const NEW_CLUSTER_VIEW: RunView = { type: 'run', title: UNNAMED, original: '' };
 
 const KEY = 'view';
@@ -83,6 +85,12 @@ export function viewOf(control: RunControl): TabView {
 export function setView(control: RunControl, view: TabView): void {
   views.set(control, view);
   if (control === storedControl) storeView(view);
+}
+
+/** Does nothing for the page's own cluster. */
+export function changeView(control: RunControl, changes: Partial<Omit<ChallengeView, 'type'>>): void {
+  const view = viewOf(control);
+  if (view.type !== 'own') setView(control, { ...view, ...changes });
 }
 
 /** The view of the same run without its link or its challenge. */

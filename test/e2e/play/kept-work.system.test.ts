@@ -126,6 +126,25 @@ it.each(['a link', 'a story of Learn'])('the writes on the run of %s outlast its
   await expect.poll(() => readCity(later.page)).toBe('Bergen');
 });
 
+it('the copy of a tab shows the changed run beside its cluster, and a reload keeps both', slow, async () => {
+  const { page, context } = await openPlayground(options);
+  await waysBeside['a link']?.(page);
+  await page.getByRole('button', { name: 'Back to my cluster' }).first().waitFor();
+  await writeCity(page, 'Oslo');
+  await expect.poll(() => listSavedValues(page)).toContain('Oslo');
+  await expect.poll(() => page.evaluate(() => JSON.stringify(sessionStorage))).toContain('savedId');
+  const items = await page.evaluate(() => JSON.stringify(sessionStorage));
+  const initScript = `if (sessionStorage.length === 0) Object.assign(sessionStorage, ${items})`;
+  const copy = await openPlayground({ ...options, context, initScript });
+  const listValues = async (tab: Page) => JSON.stringify((await getRun(tab)).actions).match(/(?<="value":")\w+/g);
+  await expect.poll(() => listValues(copy.page)).toEqual(['Oslo']);
+  for (const tab of [page, copy.page]) {
+    await reloadPage(tab);
+    expect(await listValues(tab)).toEqual(['Oslo']);
+    await tab.getByRole('button', { name: 'Back to my cluster' }).first().waitFor();
+  }
+});
+
 it('Runs has the cluster of a closed second tab, and not again after its deletion', slow, async () => {
   const first = await openPausedPlayground(options);
   const { context } = first;

@@ -55,9 +55,9 @@ it('gives each view back after a reload, until the page shows its own cluster ag
 it('does not store a late change to the view of a cluster that is no longer shown', async () => {
   const { show } = openTab();
   const first = await show({ type: 'run', title: 'First' });
-  await show({ type: 'run', title: 'Second' });
+  await show({ type: 'run', title: 'Second', original: 'd' });
   setView(first, { type: 'run', title: 'First', savedId: 'late' });
-  expect(await readStoredView()).toEqual({ type: 'run', title: 'Second' });
+  expect(await readStoredView()).toEqual({ type: 'run', title: 'Second', original: 'd' });
 });
 
 it('leaves no earlier view behind if the storage refuses one', async () => {
@@ -75,6 +75,11 @@ it('leaves no earlier view behind if the storage refuses one', async () => {
   onTestFinished(() => void vi.unstubAllGlobals());
   await show({ type: 'run', title: 'Second' });
   expect(stored).toHaveLength(0);
+});
+
+it('saves the changes to a run whose preparation a reload has ended', async () => {
+  await openTab().show({ type: 'run', title: 'A story' });
+  expect(await readStoredView()).toEqual({ type: 'run', title: 'A story', original: '' });
 });
 
 it.each(['{', '{"type":"run"}', '{"type":"later"}'])('shows the own cluster for the damaged view %s', async (text) => {

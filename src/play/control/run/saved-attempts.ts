@@ -21,8 +21,10 @@ export interface Attempt extends Omit<SavedAttempt, 'digest'> {
 
 /** What an attempt has saved so far. */
 export interface AttemptState {
-  /** The digest of its actions when it was opened. Once it is saved, that of its last state. */
+  /** The digest of its actions when it was opened, or looked at last. */
   readonly original: string;
+  /** True if it was solved then. */
+  readonly wasSolved?: boolean | undefined;
   /** Its outcome when it was saved last. Undefined for a new start or a link, until the person's first move. */
   readonly savedAs?: Outcome | undefined;
   /** The entry that holds it as it is now. */
@@ -37,36 +39,40 @@ export function findUnsolved(list: RunList, taskId: string): Promise<ListedRun |
 
 /** The state of an attempt that is opened from its entry. */
 export function stateOfEntry(id: string, { digest, isSolved }: SavedAttempt): AttemptState {
-  return { original: digest, savedAs: isSolved ? 'solved' : 'unsolved', attemptId: id };
+  return { original: digest, wasSolved: isSolved, savedAs: isSolved ? 'solved' : 'unsolved', attemptId: id };
 }
 
-/** Saves an attempt if the person has changed it. `isUndone` says that Undo has led to this run. */
+/**
+ * Saves an attempt after a move of the person. A challenge that has had such a move is also saved when it reaches its goal.
+ * `isRevisited` says that Undo or Redo has led to this run. They change the attempt's own entry, but add none and replace no other.
+ */
 export async function saveAttempt(
   list: RunList,
   run: Run,
   attempt: Attempt,
   before: AttemptState,
-  isUndone: boolean,
+  isRevisited: boolean,
 ): Promise<AttemptState> {
   const { taskId, isSolved } = attempt;
   const outcome = isSolved ? 'solved' : 'unsolved';
   const [id, digest] = [idOf(taskId, outcome), digestActions(run)];
   const isChanged = digest !== before.original;
-  // An open attempt can reach its goal without another move. Any other needs a new move, so that Undo adds no entry.
-  const isDue = before.savedAs === 'unsolved' ? isChanged || isSolved : isChanged && !isUndone;
-  if (isDue) await write(list, run, { ...attempt, digest }, before.original);
+  const hasMoved = isChanged && !isRevisited;
+  const now = { original: digest, wasSolved: isSolved };
+  if (!hasMoved && before.savedAs === undefined) return now;
+  const openDigest = (await findUnsolved(list, taskId))?.attempt?.digest;
+  const hasEntry = openDigest === before.original;
+  const canFollow = before.savedAs === 'unsolved' && (hasEntry || openDigest === undefined);
+  const isDue = hasMoved || (isSolved ? isChanged || before.wasSolved !== true : isChanged && canFollow);
+  if (isDue) await write(list, run, { ...attempt, digest }, hasEntry);
   const isHeld = (await list.get(id))?.attempt?.digest === digest;
   if (isHeld && !isDue && !isSolved) await list.extend(id, run);
-  const savedAs = isDue ? outcome : before.savedAs;
-  // A reload forgets that Undo has led here, and must not take that for a move. Redo must not make a link the person's own.
-  const original = savedAs === undefined ? before.original : digest;
-  return { original, savedAs, attemptId: isHeld ? id : undefined };
+  return { ...now, savedAs: isDue ? outcome : before.savedAs, attemptId: isHeld ? id : undefined };
 }
 
-async function write(list: RunList, run: Run, attempt: Attempt & SavedAttempt, formerDigest: string): Promise<void> {
+/** `hasEntry` says that the unsolved entry holds an earlier state of this attempt. */
+async function write(list: RunList, run: Run, attempt: Attempt & SavedAttempt, hasEntry: boolean): Promise<void> {
   const { taskId, title, hasBegun, yaml, moves, isSolved, digest } = attempt;
-  const unsolvedId = idOf(taskId, 'unsolved');
-  const hasEntry = (await list.get(unsolvedId))?.attempt?.digest === formerDigest;
   if (hasBegun) {
     const id = idOf(taskId, isSolved ? 'solved' : 'unsolved');
     if (!hasEntry && (await list.get(id)) === undefined) await list.requireRoom();
@@ -80,7 +86,7 @@ async function write(list: RunList, run: Run, attempt: Attempt & SavedAttempt, f
       };
     });
   }
-  if (hasEntry && (isSolved || !hasBegun)) await list.delete(unsolvedId);
+  if (hasEntry && (isSolved || !hasBegun)) await list.delete(idOf(taskId, 'unsolved'));
 }
 
 /** With as many moves, the earlier attempt stays, unless the run continues it after its win. */

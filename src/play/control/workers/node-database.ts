@@ -1,5 +1,6 @@
 import type { NodeId } from '../../../core/raft/types.ts';
 import { takeLock } from '../browser/locks.ts';
+import { createRandomId } from '../browser/random-id.ts';
 import { releaseAndReload } from '../browser/page-hold.ts';
 import { readItem, writeItem } from '../browser/web-storage.ts';
 import { ClusterError } from '../cluster-error.ts';
@@ -99,6 +100,26 @@ export async function takeSlot(kind: SlotKind): Promise<string> {
   return slot;
 }
 
+let isLinkJournalForeign = false;
+
+/**
+ * Takes the slot for a run beside the cluster. Resolves to true if its journal is not the one that this tab wrote before its reload. That
+ * is so in the copy of a tab, and if another tab has used the slot while this one was closed.
+ */
+export function hasLostLinkJournal(): Promise<boolean> {
+  // The cluster reports a storage that fails or does not answer.
+  const limit = new Promise((resolve) => void setTimeout(resolve, 2 * RELEASE_TIMEOUT_MS));
+  return Promise.race([takeSlot('link').catch(() => undefined), limit]).then(() => isLinkJournalForeign);
+}
+
+/** The tab and the slot keep the same random mark, until another tab uses the slot. */
+function noteUse(slot: string, wasOwn: boolean): void {
+  const key = `whitewater/${slot}/user`;
+  isLinkJournalForeign = !wasOwn || readItem('localStorage', key) !== readItem('sessionStorage', key);
+  const mark = createRandomId();
+  if (isLinkJournalForeign && writeItem('localStorage', key, mark)) writeItem('sessionStorage', key, mark);
+}
+
 async function findSlot(kind: SlotKind): Promise<string> {
   const key = `whitewater/${kind}`;
   const own = readItem('sessionStorage', key);
@@ -106,12 +127,16 @@ async function findSlot(kind: SlotKind): Promise<string> {
   const lock = (slot: string, waitMs = 0): Promise<unknown> => takeLock(lockOfSlot(slot), waitMs, releaseAndReload);
   const take = async (slot: string, waitMs = 0): Promise<unknown> =>
     (await lock(slot, waitMs)) ?? asOnlyReader(slot, () => lock(slot));
-  if (own !== undefined && (await take(own, RELEASE_TIMEOUT_MS)) !== undefined) return own;
+  if (own !== undefined && (await take(own, RELEASE_TIMEOUT_MS)) !== undefined) {
+    if (kind === 'link') noteUse(own, true);
+    return own;
+  }
   for (let number = 1; number <= MAX_SLOTS; number += 1) {
     const slot = `${kind}-${number}`;
     if ((await take(slot)) === undefined) continue;
     writeItem('sessionStorage', key, slot);
     if (kind === 'slot') isBesideOtherTab = number > 1;
+    else noteUse(slot, false);
     return slot;
   }
   throw new ClusterError(`${MAX_SLOTS} playgrounds are open already: close one of them.`);

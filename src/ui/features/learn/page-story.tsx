@@ -5,7 +5,7 @@ import { parseStory } from '../../../learn/stories/story.ts';
 import type { Run } from '../../../core/run/run.ts';
 import { useActions, usePlaygroundStore } from '../../state/hooks.ts';
 import { openPlace } from '../../state/places.ts';
-import { saveLaterChanges, showBeside } from '../../state/runs/links.ts';
+import { prepareBeside } from '../../state/runs/links.ts';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import { leaveStory } from './leave-story.ts';
 import { StoryScreen } from './story-screen.tsx';
@@ -44,10 +44,10 @@ export function PageStory({
     const run = shown ?? playStory(story).run;
     openPlace('play');
     await actions.outOfSight(async () => {
-      const control = await showBeside({ store, actions }, run, { type: 'run', title: story.title });
-      const notice = await leaveStory(control, atUs ?? run.untilUs);
-      await saveLaterChanges({ store });
-      if (notice !== '') actions.notify('info', notice);
+      const control = await prepareBeside({ store, actions }, run, { title: story.title }, async (shownControl) => {
+        const notice = await leaveStory(shownControl, atUs ?? run.untilUs);
+        if (notice !== '') actions.notify('info', notice);
+      });
       if (atUs === undefined) await control.play({ staysByHand });
     });
   };

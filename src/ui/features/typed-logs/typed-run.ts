@@ -1,7 +1,7 @@
 import type { Run } from '../../../core/run/run.ts';
 import type { PlaygroundContextValue } from '../../state/hooks.ts';
 import { openPlace } from '../../state/places.ts';
-import { saveLaterChanges, showBeside } from '../../state/runs/links.ts';
+import { prepareBeside } from '../../state/runs/links.ts';
 import type { TypedAnswer } from '../../state/tab-view.ts';
 import { releaseClock } from './use-held-clock.ts';
 
@@ -27,16 +27,13 @@ export async function showTypedRun(
   const { store, actions } = page;
   const { run, fromUs, isByHand, ...answer } = typed;
   await releaseClock(store.getState().control);
-  await actions.outOfSight(async () => {
-    const control = await showBeside(page, run, {
-      type: 'run',
-      title: TITLE,
-      typed: { ...answer, untilUs: run.untilUs },
-    });
-    await control.advanceTo(run.untilUs / 1_000);
-    if (isByHand) await control.byHand();
-    await saveLaterChanges(page);
-  });
+  const view = { title: TITLE, typed: { ...answer, untilUs: run.untilUs } };
+  await actions.outOfSight(() =>
+    prepareBeside(page, run, view, async (control) => {
+      await control.advanceTo(run.untilUs / 1_000);
+      if (isByHand) await control.byHand();
+    }),
+  );
   store.setState({ maximized: undefined });
   if (fromUs === undefined) actions.playback.play({ staysByHand: true });
   else {

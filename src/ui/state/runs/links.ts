@@ -2,10 +2,11 @@ import { digestActions } from '../../../play/control/run/run-digest.ts';
 import type { LinkedRun } from '../../../play/control/run/run-link.ts';
 import type { Playground, PlaygroundActions, PlaygroundStore } from '../store.ts';
 import { placementOf } from '../stage-view.ts';
-import { type BesideView, type RunView, setView, viewOf } from '../tab-view.ts';
+import { type BesideView, changeView, type RunView, setView } from '../tab-view.ts';
 import type { Run } from '../../../core/run/run.ts';
 import { presentRunOf, savedRunsOf } from './saved-runs.ts';
 import type { ClusterControl } from '../../../play/control/cluster-control.ts';
+import type { RunControl } from '../../../play/control/run-control.ts';
 import { createWorkerCluster } from '../../../play/control/workers/worker-cluster.ts';
 import type { PlaygroundContextValue } from '../hooks.ts';
 
@@ -114,10 +115,19 @@ export async function startBeside(
   return control;
 }
 
-/** Saves what a person changes from now on in the run beside the page's own cluster. */
-export async function saveLaterChanges({ store }: Pick<Page, 'store'>): Promise<void> {
-  const { control } = store.getState();
-  const run = await (control.wholeRun?.() ?? control.run());
-  const view = viewOf(control);
-  if (view.type !== 'own') setView(control, { ...view, original: digestActions(run) });
+/** As {@link startBeside}, for a run that the page changes first. Only what differs afterwards is the person's. */
+export async function prepareBeside(
+  page: Page,
+  run: Run,
+  view: Pick<RunView, 'title' | 'typed'>,
+  prepare: (control: ClusterControl) => Promise<void>,
+): Promise<ClusterControl> {
+  const control = await showBeside(page, run, { type: 'run', ...view });
+  await prepare(control).finally(() => takeAsOriginal(control));
+  return control;
+}
+
+/** From now on, only what differs from the present run counts as a change. */
+export async function takeAsOriginal(control: RunControl): Promise<void> {
+  changeView(control, { original: digestActions(await (control.wholeRun?.() ?? control.run())) });
 }

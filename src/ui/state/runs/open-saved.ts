@@ -3,30 +3,38 @@ import { type Run, RUN_TIME_LIMIT } from '../../../core/run/run.ts';
 import type { RunControl } from '../../../play/control/run-control.ts';
 import { type ListedRun, requireRun } from '../../../play/control/run/run-list.ts';
 import type { PlaygroundContextValue } from '../hooks.ts';
-import { startBeside } from './links.ts';
+import { showLinked, startBeside } from './links.ts';
 import { presentRunOf, savedRunsOf } from './saved-runs.ts';
 
+type Page = Pick<PlaygroundContextValue, 'store' | 'actions'>;
+
 /** Shows a saved run at its end. It replaces the page's own cluster, unless it is an attempt or the page has a real cluster. */
-export async function openSavedRun(
-  page: Pick<PlaygroundContextValue, 'store' | 'actions'>,
-  saved: ListedRun,
-): Promise<void> {
+export async function openSavedRun(page: Page, saved: ListedRun): Promise<void> {
   const { store, actions } = page;
   if (saved.attempt !== undefined && actions.openAttempt !== undefined) return actions.openAttempt(saved);
   const run = requireRun(saved);
-  if (actions.clusters.isAttached) {
-    await actions.whenShown(() =>
-      actions.outOfSight(async () => {
-        const control = await startBeside(page, run, saved.name, { savedId: saved.id });
-        await control.advanceTo(run.untilUs / 1_000);
-      }),
-    );
-  } else await savedRunsOf(store, actions).open(saved);
+  await (actions.clusters.isAttached ? openBeside(page, saved) : savedRunsOf(store, actions).open(saved));
   if (run.untilUs < saved.run.untilUs) actions.notify('info', `The saved run is shown only up to ${RUN_TIME_LIMIT}.`);
   const { control } = store.getState();
   // The clock runs on, as after the reload itself.
   if (endsInRestart(run, control)) await control.play({ staysByHand: true });
   return undefined;
+}
+
+/** Shows the saved run with that id beside the page's own cluster, if it is still there. */
+export async function reopenBeside(page: Page, id: string): Promise<void> {
+  const saved = await savedRunsOf(page.store, page.actions).list.get(id);
+  if (saved !== undefined) await openBeside(page, saved);
+}
+
+function openBeside(page: Page, saved: ListedRun): Promise<void> {
+  const run = requireRun(saved);
+  return page.actions.whenShown(() =>
+    page.actions.outOfSight(async () => {
+      await startBeside(page, run, saved.name, { savedId: saved.id });
+      await showLinked(page, { run, moment: { atUs: run.untilUs } });
+    }),
+  );
 }
 
 /** True if the nodes have not applied their logs again since a reload, so that their keys seem to be gone. */

@@ -20,7 +20,7 @@ import type { Action } from '../../../core/run/action.ts';
 import type { Run } from '../../../core/run/run.ts';
 import type { Timeline } from '../../../core/timeline/timeline.ts';
 import type { Playground, PlaygroundActions, PlaygroundStore } from '../store.ts';
-import { NEW_CLUSTER_VIEW, setView, viewOf } from '../tab-view.ts';
+import { changeView, NEW_CLUSTER_VIEW, setView, viewOf } from '../tab-view.ts';
 import { errorMessage } from '../../../core/base/errors.ts';
 import { saveClosedTabs, type SavedRunRef, savedRunOf } from './slot-runs.ts';
 import { nameInTitle } from './run-titles.ts';
@@ -204,8 +204,7 @@ export class SavedRuns {
         return view.type === 'own' ? undefined : view.savedId;
       },
       set id(savedId) {
-        const view = viewOf(control);
-        if (view.type !== 'own' && view.savedId !== savedId) setView(control, { ...view, savedId });
+        changeView(control, { savedId });
       },
     };
   }
@@ -240,28 +239,28 @@ export class SavedRuns {
 
   /**
    * A person's action ends a replay, so a run that is still being replayed has no changes. After that, it is changed if its actions
-   * differ from the original's. Undo alone adds no entry.
+   * differ from the original's. Undo and Redo alone add no entry: the run to which they lead becomes the original.
    */
   async #saveChanges({ control, challenge }: Playground): Promise<boolean> {
     if (viewOf(control).type === 'own') return false;
     const run = await control.run();
     const [view, clock] = [viewOf(control), presentRunOf(control)?.clock];
     if (view.type === 'own' || view.original === undefined || clock === undefined) return false;
-    if (clock.replay !== undefined) return false;
+    if (clock.replay !== undefined || (view.type === 'challenge' && challenge === undefined)) return false;
     const { original } = view;
-    const isUndone = clock.redoable !== undefined;
-    if (view.type === 'challenge') {
-      if (challenge === undefined) return false;
-      const attempt = challenge.findAttempt(run);
-      const state = attempt && (await saveAttempt(this.list, run, attempt, { ...view, original }, isUndone));
-      const now = viewOf(control);
-      if (now.type === 'challenge') setView(control, { ...now, attemptId: undefined, ...state });
-      if (state !== undefined) return state.attemptId !== undefined;
+    const digest = digestActions(run);
+    const beforeUndo = clock.redoable === undefined ? undefined : (view.beforeUndo ?? original);
+    const isRevisited = beforeUndo !== undefined || digest === view.beforeUndo;
+    const attempt = challenge?.findAttempt(run);
+    if (view.type === 'challenge' && attempt !== undefined) {
+      const state = await saveAttempt(this.list, run, attempt, { ...view, original }, isRevisited);
+      changeView(control, { ...state, beforeUndo });
+      return state.attemptId !== undefined;
     }
-    if (!hasOwnActions(run) || digestActions(run) === original || (isUndone && view.savedId === undefined))
-      return false;
-    await this.#save(control, run);
-    return true;
+    const isUnchanged = !hasOwnActions(run) || digest === original || (isRevisited && view.savedId === undefined);
+    changeView(control, { beforeUndo, attemptId: undefined, ...(isUnchanged && { original: digest }) });
+    if (!isUnchanged) await this.#save(control, run);
+    return !isUnchanged;
   }
 
   /** Resolves to the id of the saved run. */

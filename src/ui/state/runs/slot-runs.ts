@@ -1,6 +1,7 @@
 import { isByMachine } from '../../../core/run/action.ts';
 import type { Run } from '../../../core/run/run.ts';
 import { loadChunk } from '../../../play/control/load-chunk.ts';
+import { digestActions } from '../../../play/control/run/run-digest.ts';
 import type { RunList } from '../../../play/control/run/run-list.ts';
 import { hasOwnActions } from '../../../play/control/run/run-name.ts';
 import { listOtherSlots } from '../../../play/control/workers/browser-journal.ts';
@@ -25,11 +26,15 @@ export function savedRunOf(slot: string): Required<SavedRunRef> & { isSaved(run:
       remember(idKey, id ?? '');
     },
     noteSaved: (run) => void remember(stateKey, stateOf(run)),
-    isSaved: (run) => recall(stateKey) === stateOf(run),
+    isSaved: (run) => [stateOf(run), stateInVersion2(run)].includes(recall(stateKey) ?? ''),
   };
 }
 
-function stateOf({ seed, actions }: Run): string {
+function stateOf(run: Run): string {
+  return `${run.seed} ${digestActions(run)}`;
+}
+
+function stateInVersion2({ seed, actions }: Run): string {
   const own = actions.filter(({ action }) => !isByMachine(action));
   return `${seed} ${own.length} ${own.at(-1)?.atUs}`;
 }

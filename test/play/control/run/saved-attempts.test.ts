@@ -83,12 +83,21 @@ it('adds no entry for Undo or a new start', async () => {
   expect(await listNames(list)).toEqual(['Task (solved in 2 moves)']);
 });
 
+it('saves a better solution that Undo has led to', async () => {
+  const { list } = memoryRuns();
+  const tab = await (await new Tab(list).move(2)).win();
+  await (await tab.undo()).win();
+  expect(await listNames(list)).toEqual(['Task (solved in 1 move)']);
+});
+
 it('does not save the moves of a link before the person adds one, also if they win', async () => {
   const { list } = memoryRuns();
   const tab = Object.assign(new Tab(list), { moves: [1, 2], state: { original: digestActions(runOf([1, 2])) } });
   await tab.save();
   await tab.win();
   await tab.undo();
+  // After a reload.
+  await tab.save();
   expect(await listNames(list)).toEqual([]);
 });
 
@@ -121,6 +130,8 @@ it('holds the best solution and the last open attempt after any steps in two tab
     let open: readonly number[] | undefined;
     /** The tabs in which the person has made a move since the start or the last win. */
     const active = new Set<Tab>();
+    /** The same, since the start. */
+    const own = new Set<Tab>();
     for (const [place, kind] of steps) {
       const tab = tabs[place] ?? new Tab(list);
       const holdsOpen = open?.join() === tab.moves.join();
@@ -132,17 +143,19 @@ it('holds the best solution and the last open attempt after any steps in two tab
         const moves = saved.run.actions.slice(1).map(({ atUs }) => atUs);
         tabs[place] = Object.assign(new Tab(list), { moves, state: stateOfEntry(saved.id, saved.attempt) });
         active.add(tabs[place]);
+        own.add(tabs[place]);
       } else if (kind === 'move' && !tab.isSolved) {
         open = (await tab.move()).moves;
         active.add(tab);
-      } else if (kind === 'win' && active.has(tab) && tab.moves.length > 0) {
+        own.add(tab);
+      } else if (kind === 'win' && own.has(tab) && !tab.isSolved && tab.moves.length > 0) {
         await tab.win();
         active.delete(tab);
         if (tab.moves.length < (best?.length ?? Infinity)) best = tab.moves;
         if (holdsOpen) open = undefined;
       } else if (kind === 'undo' && tab.moves.length > 0) {
         await tab.undo();
-        if (active.has(tab) && (tab.moves.length > 0 || holdsOpen)) open = tab.moves[0] ? tab.moves : undefined;
+        if (active.has(tab) && (open === undefined || holdsOpen)) open = tab.moves[0] ? tab.moves : undefined;
       }
       const { runs } = await list.read();
       const movesOf = (isSolved: boolean) =>

@@ -136,6 +136,8 @@ it('a run beside the cluster is saved once a person changes it, at any size, und
   expect(await saved.saveChanges()).toBe(false);
   await control.takeBack();
   expect(await saved.saveChanges()).toBe(false);
+  await control.redo();
+  expect(await saved.saveChanges()).toBe(false);
   await control.kill('n3');
   expect(await saved.saveChanges()).toBe(true);
   await control.kill('n4');

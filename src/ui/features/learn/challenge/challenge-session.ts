@@ -10,7 +10,7 @@ import type { Timeline } from '../../../../core/timeline/timeline.ts';
 import type { PlaygroundContextValue } from '../../../state/hooks.ts';
 import { waitFor } from '../../../state/runs/links.ts';
 import type { ShownChallenge } from '../../../state/store.ts';
-import { type Origin, setView, viewOf } from '../../../state/tab-view.ts';
+import { changeView, type Origin } from '../../../state/tab-view.ts';
 import type { Attempt } from '../../../../play/control/run/saved-attempts.ts';
 import { saveResult, taskIdOf } from './results.ts';
 import { isSameData } from '../../../../core/run/world.ts';
@@ -97,8 +97,7 @@ export class ChallengeSession {
   }
 
   readonly #updateView = (): void => {
-    const view = viewOf(this.#control);
-    if (view.type === 'challenge') setView(this.#control, { ...view, origin: this.origin, run: this.run });
+    changeView(this.#control, { origin: this.origin, run: this.run });
   };
 
   end(): void {

@@ -5,15 +5,17 @@ import { digestActions } from '../../../../play/control/run/run-digest.ts';
 import { type ListedRun, requireRun } from '../../../../play/control/run/run-list.ts';
 import { type AttemptState, findUnsolved, stateOfEntry } from '../../../../play/control/run/saved-attempts.ts';
 import { createWorkerCluster } from '../../../../play/control/workers/worker-cluster.ts';
+import { errorMessage } from '../../../../core/base/errors.ts';
 import { isBeginningOf } from '../../../../core/timeline/branches/branch.ts';
 import { checkRun } from '../../../../core/run-input/run-file.ts';
 import type { Run } from '../../../../core/run/run.ts';
 import { openPlace } from '../../../state/places.ts';
 import { holdsUnsavedData } from '../../../state/notice.ts';
-import { saveChanges, saveLaterChanges, showBeside } from '../../../state/runs/links.ts';
+import { saveChanges, showBeside, takeAsOriginal } from '../../../state/runs/links.ts';
 import { savedRunsOf } from '../../../state/runs/saved-runs.ts';
 import {
   type ChallengeView,
+  changeView,
   type Origin,
   setView,
   type StartPage,
@@ -21,7 +23,7 @@ import {
   viewOf,
 } from '../../../state/tab-view.ts';
 import { recall } from '../../../widgets/memory.ts';
-import { ChallengeSession, sessionStore, type ChallengePage } from './challenge-session.ts';
+import { ChallengeSession, type ChallengePage } from './challenge-session.ts';
 import { taskIdOf } from './results.ts';
 
 /** The longest that a solution plays, in real microseconds. */
@@ -30,11 +32,11 @@ const MAX_SOLUTION_US = 20_000_000;
 /** Shows a challenge in Play, beside the page's own cluster, with its unsolved attempt if it has one. Rejects if the file is no challenge. */
 export async function openChallenge(page: ChallengePage, yaml: string): Promise<void> {
   const task = readTask(yaml);
-  const shown = sessionStore.getState();
-  const isOpen = shown?.session.origin === 'own' && !shown.hasLeftStart && shown.verdict.win === undefined;
-  if (isOpen && shown.session.task.yaml === yaml && shown.verdict.moves > 0) return openPlace('play');
-  const { list } = savedRunsOf(page.store, page.actions);
   await saveChanges(page.store, page.actions);
+  const view = viewOf(page.store.getState().control);
+  const isOpen = view.type === 'challenge' && view.savedAs === 'unsolved' && view.attemptId !== undefined;
+  if (isOpen && view.yaml === yaml) return openPlace('play');
+  const { list } = savedRunsOf(page.store, page.actions);
   // Without the storage, a challenge can still be played. The panel of the runs reports the failure.
   const saved = await findUnsolved(list, taskIdOf(task.challenge)).catch(() => undefined);
   const checked = saved && checkRun(saved.run);
@@ -50,7 +52,19 @@ export async function openChallenge(page: ChallengePage, yaml: string): Promise<
 }
 
 export async function restartChallenge(page: ChallengePage, task: Task): Promise<void> {
+  await giveUp(page);
   await show(page, task, task.start, 'own');
+}
+
+/** The person has chosen to end the attempt, so a storage that cannot save it does not prevent that. */
+async function giveUp({ store, actions }: ChallengePage): Promise<void> {
+  const { control } = store.getState();
+  try {
+    await saveChanges(store, actions);
+  } catch (error) {
+    actions.notify('problem', errorMessage(error), undefined, { type: 'page' });
+    changeView(control, { original: undefined });
+  }
 }
 
 /** Shows a saved attempt with its challenge. Rejects if either is damaged. */
@@ -63,6 +77,7 @@ export async function openAttempt(page: ChallengePage, saved: ListedRun): Promis
 /** Plays the solution in the file. Rejects if it does not reach the goal. */
 export async function watchSolution(page: ChallengePage, task: Task): Promise<void> {
   const run = solutionRun(task.challenge);
+  await giveUp(page);
   const control = await show(page, task, run, 'solution');
   const speed = Math.min(1, (run.untilUs - task.start.untilUs) / MAX_SOLUTION_US);
   if (speed > (await control.status()).clock.speed) await control.speed(speed);
@@ -95,17 +110,17 @@ export async function resumeChallenge(startPage: StartPage<ChallengePage>, view:
   });
 }
 
-/** Keeps the run without its task. Further changes are saved as those of any other run. */
+/** Keeps the run without its task. Further changes are saved as those of any other run, and so is an attempt that could not be saved. */
 export async function leaveChallenge(page: ChallengePage, session: ChallengeSession): Promise<void> {
   const { control } = page.store.getState();
   const saving = saveChanges(page.store, page.actions);
   session.end();
   try {
     await saving;
+    await takeAsOriginal(control);
   } finally {
     const view = viewOf(control);
-    if (view.type === 'challenge') setView(control, { ...toRunView(view), original: undefined });
-    if (page.store.getState().control === control) await saveLaterChanges(page);
+    if (view.type === 'challenge') setView(control, toRunView(view));
   }
 }
 
