@@ -41,6 +41,11 @@ export function listInReach(state: RoomState): readonly MachineName[] {
   return listHaving(state, 'up', 'killed').filter((one) => page === 'on' && one !== hidden && known.page.includes(one));
 }
 
+/** True if the browser can load the page from the host. */
+export function isServed(state: RoomState): boolean {
+  return listInReach({ ...state, known: { ...state.known, page: [HOST] } }).length > 0;
+}
+
 /** Two machines meet if one knows the address of the other. Returns true if that connects all running commands. */
 export function canAllMeet(state: RoomState): boolean {
   const running = listHaving(state, 'up', 'killed');

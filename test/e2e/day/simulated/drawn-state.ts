@@ -30,6 +30,13 @@ export interface DrawnPanel {
   readonly hasNote: boolean;
 }
 
+/** What the card of a challenge says. */
+interface DrawnAttempt {
+  readonly title: string;
+  readonly moves: number;
+  readonly isSolved: boolean;
+}
+
 export interface Look {
   readonly run: Run;
   readonly isBusy: boolean;
@@ -39,6 +46,9 @@ export interface Look {
   readonly stage: readonly DrawnNode[];
   /** Undefined while another tab is open. */
   readonly panel: DrawnPanel | undefined;
+  readonly attempt: DrawnAttempt | undefined;
+  /** True if the run is not the person's own cluster. */
+  readonly isBeside: boolean;
 }
 
 /** Runs in the page. Pauses the clock, lets the page draw, and reads what a person sees. */
@@ -84,8 +94,13 @@ export async function lookAtPage(): Promise<Look> {
     summary: textOf('.state-summary'),
     hasNote: all('.key-note').length > 0,
   };
+  const title = all('.challenge')[0]?.ariaLabel ?? undefined;
+  const solved = textOf('.challenge-solved strong');
+  const moves = Number(/\d+/.exec(solved || textOf('.challenge-foot strong'))?.[0] ?? 0);
   return {
     run,
+    attempt: title === undefined ? undefined : { title, moves, isSolved: solved !== '' },
+    isBeside: all('.header-back').length > 0,
     isBusy: clock.playing || clock.busy !== undefined,
     shownUs: Math.round(Number.parseFloat(textOf('.clock-time')) * 1_000_000),
     isLive: all('[aria-label="Moment shown"]')[0]?.getAttribute('aria-valuetext') === 'live',

@@ -1,6 +1,6 @@
 import type { NodeId } from '../../../../src/core/raft/types.ts';
 import type { TrueNode } from './lesson-client.ts';
-import type { Look } from './lesson-page.ts';
+import type { Look } from './drawn-state.ts';
 import { hasMajority, listHaving, listInReach, listMembers, type MachineName, type RoomState } from './room-state.ts';
 
 export interface Truth {

@@ -3,6 +3,7 @@ import type { NodeId } from '../../../../src/core/raft/types.ts';
 import { Room } from '../../../adapter/hosted/room.ts';
 import { FakeClocks } from '../../../adapter/server/process/fake-clocks.ts';
 import { NetworkNamespaces } from '../../../adapter/server/process/network-namespaces.ts';
+import { builtProgram } from '../../../cli/run-whitewater.ts';
 import { eventually } from '../../../support/eventually.ts';
 import { HOST, listHaving, type MachineName, machines, type RoomState } from './room-state.ts';
 
@@ -22,14 +23,13 @@ export class Classroom {
   readonly #invitations = new Map<MachineName, string>();
   #lastAddressByte = 100;
 
-  /** `program` is the file of the command `whitewater`. */
-  constructor(program: string) {
+  constructor() {
     const launchers = new Map<string, readonly string[]>();
     for (const machine of machines) {
       // A killed process would leave the shared memory of libfaketime behind.
       const clock = { ...this.#clocks.environmentOf(machine), FAKETIME_DISABLE_SHM: '1' };
       const variables = Object.entries(clock).map(([name, value]) => `${name}=${value}`);
-      launchers.set(machine, [...this.prefixOf(machine), 'env', ...variables, process.execPath, program]);
+      launchers.set(machine, [...this.prefixOf(machine), 'env', ...variables, process.execPath, builtProgram]);
     }
     this.#room.launcherOf = (machine) => ['env', ...(launchers.get(machine) ?? ['false'])];
   }
@@ -80,6 +80,20 @@ export class Classroom {
   async start(machine: MachineName): Promise<void> {
     if (machine === HOST) await this.#room.host();
     else expect(await this.#runJoin(machine), `${machine} returns as the same node`).toBe(this.nodeOf(machine));
+  }
+
+  /** Performs `startOver`, and takes the new invitation from the host's terminal. */
+  async followStartOver(startOver: () => Promise<void>): Promise<void> {
+    const before = this.secret;
+    await startOver();
+    const { invitation, page } = await eventually('the host prints a new invitation', () => {
+      const line = this.#room.commands
+        .get(HOST)
+        ?.out.split('\n')
+        .findLast((one) => one.includes('"type":"hosting"'));
+      return line?.includes(before) === false ? (JSON.parse(line) as { invitation: string; page: string }) : undefined;
+    });
+    [this.#room.invitation, this.#room.hostPage] = [invitation, page];
   }
 
   async leave(machine: MachineName): Promise<void> {

@@ -20,7 +20,7 @@ const WRITE_INTERVAL_MS = 500;
 
 /** A program on a device that reaches all machines. It writes new keys all the time, and asks the nodes for the truth. */
 export class LessonClient {
-  readonly acknowledged: string[] = [];
+  acknowledged: string[] = [];
   /** The machines that get the writes in turn. */
   targets: readonly MachineName[] = [];
   readonly #room: Classroom;
@@ -55,6 +55,11 @@ export class LessonClient {
     return expected.filter((key) => !stored.has(key));
   }
 
+  /** For a new cluster. */
+  forgetWrites(): void {
+    this.acknowledged = [];
+  }
+
   stop(): void {
     clearInterval(this.#timer);
   }
@@ -69,7 +74,9 @@ export class LessonClient {
     const [key, machine] = [`k${this.#writes}`, this.targets[this.#writes % this.targets.length]];
     if (machine === undefined) return;
     const url = `http://${this.#room.addressOf(machine)}:${COMMAND_PORT}/kv/${key}`;
+    // A late answer can come from the cluster before.
+    const { acknowledged } = this;
     const answer = await this.#http.send({ method: 'PUT', url, token: this.#room.secret, body: 'yes' });
-    if (answer !== undefined) this.acknowledged.push(key);
+    if (answer !== undefined) acknowledged.push(key);
   }
 }

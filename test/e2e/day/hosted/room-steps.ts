@@ -1,6 +1,8 @@
-import { below, createRandom, type Random } from '../../../../src/core/raft/random.ts';
+import { chance, createRandom } from '../../../../src/core/raft/random.ts';
+import type { Person } from '../person.ts';
+import { pickByWeight } from '../step.ts';
 import type { Classroom } from './classroom.ts';
-import type { LessonPage } from './lesson-page.ts';
+import { reopen, revive, sleep, startOver, wake } from './page-steps.ts';
 import {
   canAllMeet,
   type Condition,
@@ -8,6 +10,7 @@ import {
   forgetAddress,
   hasMajority,
   HOST,
+  isServed,
   listHaving,
   listInReach,
   listMembers,
@@ -17,33 +20,40 @@ import {
   shareAddresses,
 } from './room-state.ts';
 
-/** One thing that happens in a lesson. */
-export interface Step {
+/** One thing that happens to the machines, the network or the browser's device. */
+export interface RoomStep {
   readonly name: string;
   readonly after: RoomState;
+  /** True if the page gets a new address. */
+  readonly movesHost: boolean;
   /** The network is wired as `after` says before this is called. */
-  readonly perform: (room: Classroom, page: LessonPage) => unknown;
+  readonly perform: (room: Classroom, person: Person) => unknown;
 }
 
 /** A step with its weight, and whether it is possible now. */
-type Choice = readonly [weight: number, isPossible: boolean, name: string, after: RoomState, perform?: Step['perform']];
+type Choice = readonly [
+  weight: number,
+  isPossible: boolean,
+  name: string,
+  after: RoomState,
+  perform?: RoomStep['perform'],
+];
 
-/** Far longer than the test waits, so that a page cannot sit out a step of a clock. */
-const CLOCK_STEPS_S = [-3_600, -600, 600, 3_600];
 /** Stopped machines that have moved may never find a majority again. A lesson that needs more extra steps is drawn anew. */
 const MAX_EXTRA_STEPS = 20;
 
 /**
  * Draws the steps that follow {@link firstState}. It leaves out those after which the machines could not find each other. It goes beyond
- * `count` until a majority runs and the page is on, so that the last writes and the last picture are checked too.
+ * `count` until a majority runs and the page is served, so that the last writes, the last picture and Runs are checked too.
  */
-export function drawSteps(seed: number, count: number): readonly Step[] {
+export function drawRoomSteps(seed: number, count: number): readonly RoomStep[] {
   const random = createRandom(seed, 'lesson');
-  let steps: Step[] = [];
+  let steps: RoomStep[] = [];
   let state = firstState;
-  while (steps.length < count || !hasMajority(state) || state.page !== 'on') {
+  while (steps.length < count || !hasMajority(state) || !isServed(state)) {
     if (steps.length >= count + MAX_EXTRA_STEPS) [steps, state] = [[], firstState];
-    const seconds = pick(random, CLOCK_STEPS_S);
+    // Far longer than the test waits, so that a page cannot sit out a step of a clock.
+    const seconds = (chance(random, 0.5) ? 600 : 3_600) * (chance(random, 0.5) ? 1 : -1);
     const before = state;
     const choices = [
       ...machines.flatMap((one) => [
@@ -52,20 +62,21 @@ export function drawSteps(seed: number, count: number): readonly Step[] {
         ...listReturns(before, one),
       ]),
       ...listPageSteps(state, seconds),
+      ...listHostSteps(state),
       restartEverything(state),
     ].filter(([, isPossible, , after]) => isPossible && canAllMeet(after));
-    const lots = choices.flatMap((choice) => Array.from({ length: choice[0] }, () => choice));
-    const [, , name, after, perform = () => undefined] = pick(random, lots);
+    const [, , name, after, perform = () => undefined] = pickByWeight(
+      random,
+      choices.map((choice) => [choice[0], choice]),
+    );
     state = shareAddresses(after);
-    steps.push({ name, after: state, perform });
+    steps.push({ name, after: state, movesHost: name === nameMove(HOST), perform });
   }
   return steps;
 }
 
-function pick<Item>(random: Random, items: readonly Item[]): Item {
-  const item = items[below(random, items.length)];
-  if (item === undefined) throw new Error('There is nothing to pick.');
-  return item;
+function nameMove(machine: MachineName): string {
+  return `${machine} gets a new address`;
 }
 
 function change(state: RoomState, machine: MachineName, condition: Condition): RoomState {
@@ -98,13 +109,7 @@ function listErrors(state: RoomState, one: MachineName, seconds: number): readon
     [1, isUp, `${one} gets Ctrl-C`, off, (room) => room.interrupt(one)],
     [1, isUp, `all processes of ${one} are killed`, off, (room) => room.killAll(one)],
     [2, isUp, `${one} sleeps`, change(state, one, 'asleep'), (room) => room.signal(one, 'SIGSTOP')],
-    [
-      2,
-      listMembers(state).includes(one),
-      `${one} gets a new address`,
-      forgetAddress(state, one),
-      (room) => room.move(one),
-    ],
+    [2, listMembers(state).includes(one), nameMove(one), forgetAddress(state, one), (room) => room.move(one)],
     [1, isUp, `the clock of ${one} steps by ${seconds} s`, state, (room) => room.stepClock(one, seconds)],
     [2, isUp, `${one} restarts after its clock steps by ${seconds} s`, state, restartWithClock],
     [1, isUp && state.hidden === undefined, `the page is cut off from ${one}`, { ...state, hidden: one }],
@@ -119,7 +124,7 @@ function listReturns(state: RoomState, one: MachineName): readonly Choice[] {
   return [
     [weight, condition === 'off', `${one} runs its command again`, up, (room) => room.start(one)],
     [weight, condition === 'asleep', `${one} wakes`, up, (room) => room.signal(one, 'SIGCONT')],
-    [weight, canRevive, `the page revives ${one}`, up, (room, page) => page.revive(room.nodeOf(one))],
+    [weight, canRevive, `the page revives ${one}`, up, (room, person) => revive(person, room.nodeOf(one))],
     [15, state.hidden === one, `the page reaches ${one} again`, { ...state, hidden: undefined }],
   ];
 }
@@ -129,18 +134,29 @@ function listPageSteps(state: RoomState, seconds: number): readonly Choice[] {
   const reopened: RoomState = { ...state, known: { ...state.known, page: [HOST] } };
   const isLost = listInReach(state).length === 0;
   return [
-    [4, isOn, 'the page sleeps', { ...state, page: 'asleep' }, (_room, page) => page.sleep()],
-    [30, state.page === 'asleep', 'the page wakes', { ...state, page: 'on' }, (_room, page) => page.wake()],
+    [4, isOn, 'the page sleeps', { ...state, page: 'asleep' }, sleep],
+    [30, state.page === 'asleep', 'the page wakes', { ...state, page: 'on' }, wake],
     [2, isOn, 'the page goes offline', { ...state, page: 'offline' }],
     [40, state.page === 'offline', 'the page is online again', { ...state, page: 'on' }],
-    [2, isOn, `the clock of the page steps by ${seconds} s`, state, (_room, page) => page.stepClock(seconds)],
-    [
-      isLost ? 40 : 2,
-      listInReach(reopened).length > 0,
-      'the page is opened anew',
-      reopened,
-      (_room, page) => page.reopen(),
-    ],
+    [2, isOn, `the clock of the page steps by ${seconds} s`, state, (_room, person) => person.stepClock(seconds)],
+    [isLost ? 40 : 2, isServed(state), 'the page is opened anew', reopened, (_room, person) => reopen(person)],
+  ];
+}
+
+function listHostSteps(state: RoomState): readonly Choice[] {
+  const isUp = state.conditions[HOST] === 'up';
+  const restart = async (room: Classroom): Promise<void> => {
+    await room.interrupt(HOST);
+    await room.start(HOST);
+  };
+  const alone: RoomState = {
+    ...state,
+    conditions: { lectern: 'up', 'lab-07': 'outside', 'lab-12': 'outside', 'lab-19': 'outside' },
+    known: { lectern: [], 'lab-07': [], 'lab-12': [], 'lab-19': [], page: [HOST] },
+  };
+  return [
+    [6, isUp, 'the host restarts', state, restart],
+    [10, isServed(state), 'the guests stop, and the host starts over', alone, startOver],
   ];
 }
 

@@ -1,16 +1,8 @@
-import type { Locator, Page } from 'playwright-core';
+import type { Locator } from 'playwright-core';
 import { below, chance, type Random } from '../../../../src/core/raft/random.ts';
 import { chooseForNode, chooseInNodeMenu, runCommand } from '../../support/playground.ts';
-import type { Look } from './drawn-state.ts';
-import type { TrueState } from './true-state.ts';
-
-/** One thing that a person does. */
-export interface Step {
-  readonly name: string;
-  /** `acts` changes the cluster, and starts a branch in the past. `moves` shows another moment. `waits` lets time pass. */
-  readonly kind: 'acts' | 'moves' | 'waits' | 'looks';
-  readonly perform: (page: Page) => Promise<unknown>;
-}
+import { type Choice, pick as pickFrom, type Step } from '../step.ts';
+import type { SimulatedSight } from './compare.ts';
 
 /** Few keys, so that the last one is often deleted. */
 const KEYS = ['a', 'b', 'x'];
@@ -18,9 +10,13 @@ const MAX_NODES = 7;
 /** Time passes up to multiples of this, so that a moment for which the clock ran does not change the later steps. */
 const GRID_MS = 10;
 
-/** Chooses a step that is possible in the state shown. */
-export function chooseStep(random: Random, look: Look, state: TrueState): Step {
-  const pick = <Item>(items: readonly Item[]): Item | undefined => items[below(random, items.length)];
+/** The steps that are possible in the simulated run shown. A write gets that value. */
+export function listSimulatedChoices(
+  random: Random,
+  { look, state }: SimulatedSight,
+  value: number,
+): readonly Choice[] {
+  const pick = <Item>(items: readonly Item[]): Item | undefined => pickFrom(random, items);
   const having = (status: string): readonly string[] =>
     [...state].flatMap(([id, node]) => (node?.status === status ? [id] : []));
   const [up, down, paused] = [pick(having('up')), pick(having('down')), pick(having('paused'))];
@@ -33,8 +29,11 @@ export function chooseStep(random: Random, look: Look, state: TrueState): Step {
   // The cluster can refuse these, and in the past the test could not tell a refusal from a slow branch.
   const inPresent = (step: Step | '' | undefined): Step | '' | undefined => (look.isLive ? step : undefined);
   const tab = pick(['Timeline', 'Node', 'Checks', 'Runs']) ?? '';
-  const weighted: readonly (readonly [weight: number, step: Step | '' | undefined])[] = [
-    [10, type(`${key}=${below(random, 10)}`)],
+  const leader = [...state].find(([, node]) => node?.role === 'leader')?.[0];
+  return [
+    // This solves the homework.
+    [10, look.attempt?.isSolved === false && inPresent(leader && type(`isolate ${leader}`))],
+    [10, type(`${key}=${value}`)],
     [10, stored.length > 0 ? type(`del ${pick(stored)}`) : undefined],
     [2, onNode(up, 'Kill')],
     [6, onNode(down, 'Revive')],
@@ -52,12 +51,10 @@ export function chooseStep(random: Random, look: Look, state: TrueState): Step {
     [2, pressOnPlayhead(pick(['Shift+C', 'Shift+E', 'Shift+F']) ?? '')],
     [2, clickInDiagram(10 + below(random, 80))],
     [12, look.isLive ? undefined : clickInClock(/^Back to live/, 1)],
-    [2, clickInClock(/^Undo/, 1)],
-    [1, clickInClock(/^Redo/, 1)],
+    [2, { ...clickInClock(/^Undo/, 1), kind: 'undoes' }],
+    [1, { ...clickInClock(/^Redo/, 1), kind: 'undoes' }],
     [4, inPresent(wait(random))],
   ];
-  const steps = weighted.flatMap(([weight, step]) => (step ? Array.from({ length: weight }, () => step) : []));
-  return pick(steps) ?? wait(random);
 }
 
 /** Lets time pass: mostly enough for a commit, sometimes too little for a message, or enough for an election. */
@@ -66,7 +63,7 @@ export function wait(random: Random): Step {
   return {
     name: `wait ${forMs} ms`,
     kind: 'waits',
-    perform: (page) =>
+    perform: ({ tab: { page } }) =>
       page.evaluate(
         async ([ms, gridMs]) => {
           const { clock } = await whitewater.status();
@@ -78,11 +75,11 @@ export function wait(random: Random): Step {
 }
 
 function type(line: string): Step {
-  return { name: `type ${line}`, kind: 'acts', perform: (page) => runCommand(page, line) };
+  return { name: `type ${line}`, kind: 'acts', perform: ({ tab: { page } }) => runCommand(page, line) };
 }
 
 function clickAtNode(node: string, button: string, choose: typeof chooseInNodeMenu = chooseForNode): Step {
-  const perform = async (page: Page): Promise<void> => {
+  const perform: Step['perform'] = async ({ tab: { page } }) => {
     await choose(page, node, button);
     await page.keyboard.press('Escape');
   };
@@ -92,7 +89,7 @@ function clickAtNode(node: string, button: string, choose: typeof chooseInNodeMe
 const splitInTwo: Step = {
   name: 'choose Partition > Split in two',
   kind: 'acts',
-  perform: async (page) => {
+  perform: async ({ tab: { page } }) => {
     await page.getByRole('button', { name: 'Partition', exact: true }).click();
     const split = page.getByRole('button', { name: 'Split in two' });
     await ((await split.isEnabled()) ? split.click() : page.keyboard.press('Escape'));
@@ -104,14 +101,14 @@ const splitInTwo: Step = {
 const healAll: Step = {
   name: 'click Heal',
   kind: 'acts',
-  perform: async (page) => {
+  perform: async ({ tab: { page } }) => {
     const heal = page.getByTitle('Heal all cuts');
     if ((await heal.count()) > 0) await heal.click();
   },
 };
 
 function chooseInMenu(menu: string, item: string): Step {
-  const perform = async (page: Page): Promise<void> => {
+  const perform: Step['perform'] = async ({ tab: { page } }) => {
     await page.getByRole('group', { name: 'Tools' }).getByRole('button', { name: menu, exact: true }).click();
     const found = page.getByRole('menuitem', { name: new RegExp(`^${item}`) });
     await ((await found.isEnabled()) ? found.click() : page.keyboard.press('Escape'));
@@ -121,7 +118,7 @@ function chooseInMenu(menu: string, item: string): Step {
 }
 
 function openTab(name: string): Step {
-  const perform = async (page: Page): Promise<void> => {
+  const perform: Step['perform'] = async ({ tab: { page } }) => {
     // The tab Runs is absent until there is a second run, or a person asks for it.
     if (name === 'Runs') {
       await page.getByRole('button', { name: 'Time tools' }).click();
@@ -134,7 +131,7 @@ function openTab(name: string): Step {
 
 /** Does nothing if the button is absent or disabled. */
 function clickInClock(name: RegExp, times: number): Step {
-  const perform = async (page: Page): Promise<void> => {
+  const perform: Step['perform'] = async ({ tab: { page } }) => {
     const button: Locator = page.locator('.clock-bar').getByRole('button', { name, disabled: false });
     for (let click = 0; click < times && (await button.count()) > 0; click += 1) await button.click();
   };
@@ -142,7 +139,7 @@ function clickInClock(name: RegExp, times: number): Step {
 }
 
 function pressOnPlayhead(keys: string): Step {
-  const perform = async (page: Page): Promise<void> => {
+  const perform: Step['perform'] = async ({ tab: { page } }) => {
     // After a click, a letter would start a write.
     const playhead = page.getByRole('slider', { name: 'Moment shown' });
     await playhead.press('Tab');
@@ -152,7 +149,7 @@ function pressOnPlayhead(keys: string): Step {
 }
 
 function clickInDiagram(percent: number): Step {
-  const perform = async (page: Page): Promise<void> => {
+  const perform: Step['perform'] = async ({ tab: { page } }) => {
     const box = await page.locator('.time canvas').first().boundingBox();
     if (box === null) throw new Error('The diagram is not drawn.');
     await page.mouse.click(box.x + (box.width * percent) / 100, box.y + box.height / 2);
