@@ -20,14 +20,20 @@ export async function takeDatabaseLock(
   waitMs: number,
   onLost?: () => void,
 ): Promise<(() => void) | undefined> {
+  const endMs = performance.now() + waitMs;
   if (!(await isAnswered(indexedDB.deleteDatabase(name), name, waitMs))) return undefined;
   const opening = indexedDB.open(name);
   const creation = { hasHappened: false };
   opening.addEventListener('upgradeneeded', () => (creation.hasHappened = true));
-  if (!(await isAnswered(opening, name, waitMs))) opening.addEventListener('success', () => opening.result.close());
-  else if (creation.hasHappened) return hold(name, opening.result, onLost);
-  else opening.result.close();
-  return undefined;
+  if (!(await isAnswered(opening, name, waitMs))) {
+    opening.addEventListener('success', () => opening.result.close());
+    return undefined;
+  }
+  if (creation.hasHappened) return hold(name, opening.result, onLost);
+  opening.result.close();
+  // Another page was faster, but may only look whether the lock is free.
+  const leftMs = endMs - performance.now();
+  return leftMs > 0 ? takeDatabaseLock(name, leftMs, onLost) : undefined;
 }
 
 function hold(name: string, database: IDBDatabase, onLost?: () => void): () => void {
