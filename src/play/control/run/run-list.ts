@@ -169,7 +169,7 @@ export class RunList {
       await this.#options.records.update(key, change);
     } catch (error) {
       const reason = isQuotaError(error)
-        ? 'its storage is full. Delete saved runs, or save this one as a file'
+        ? 'its storage is full. Delete entries of Runs, or save this one as a file'
         : errorMessage(error).replace(/\.$/, '');
       throw new ClusterError(`The browser cannot save the run: ${reason}.`);
     }

@@ -2,7 +2,7 @@ import { errorMessage } from '../../../core/base/errors.ts';
 import { SLOW_STORAGE_MS, type StorageDelay, type StorageIsDelayed } from '../../node-worker/slow-storage.ts';
 import { canUseIndexedDb } from '../browser/indexed-db-check.ts';
 import { holdWorker } from '../browser/page-hold.ts';
-import { describeStorageFailure, isQuotaError } from '../browser/storage-words.ts';
+import { describeRoom, describeStorageFailure, isQuotaError } from '../browser/storage-words.ts';
 import { ClusterError } from '../cluster-error.ts';
 import { ChunkLoadError, loadChunk } from '../load-chunk.ts';
 import { forgetWishForNewCluster, isNewClusterWished } from './new-cluster-wish.ts';
@@ -117,6 +117,6 @@ async function findObstacle(kind: SlotKind): Promise<string | undefined> {
   } catch (error) {
     if (error instanceof ChunkLoadError) throw error;
     if (error instanceof ClusterError) return `A reload loses this cluster, because ${error.message}`;
-    return isQuotaError(error) ? `${describeStorageFailure(error)} ${UNSTORED}` : BLOCKED;
+    return isQuotaError(error) ? `${describeStorageFailure(error)} ${UNSTORED}${describeRoom(error)}` : BLOCKED;
   }
 }

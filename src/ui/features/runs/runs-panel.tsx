@@ -24,10 +24,7 @@ type ReadList = Awaited<ReturnType<SavedRuns['list']['read']>>;
 /** The recordings of real clusters, and all saved runs as a tree: each branch is below the run from which it comes. */
 export function RunsPanel() {
   const { saved, read, problem, change } = useRunList();
-  const actions = useActions();
-  const isProgram = usePlayground(({ clock }) => clock.program !== undefined);
-  const showsRun = usePlayground(({ clock }) => hasRun(clock));
-  const presentId = showsRun ? saved.presentId : undefined;
+  const presentId = usePlayground(() => saved.presentId);
   const recorded = useRecordings();
   const [deleted, setDeleted] = useState<ListedRun>();
   const [compared, setCompared] = useState<readonly [string, string]>();
@@ -81,15 +78,7 @@ export function RunsPanel() {
             </Button>
           </p>
         )}
-        <p className="note">
-          {isProgram
-            ? NO_PROGRAM_RUN
-            : actions.clusters.isAttached
-              ? 'An entry opens beside the real cluster, which keeps running. The timeline of an open page is listed once that page is closed.'
-              : runs.length > 1
-                ? 'Opening a run saves the current one. A run replays exactly, so you can continue from any moment.'
-                : 'Select an event and ask “What if…” to start a second run. Then compare the two.'}
-        </p>
+        <Advice runCount={runs.length} />
       </div>
       {compared !== undefined && (
         <CompareDialog
@@ -102,6 +91,24 @@ export function RunsPanel() {
       )}
     </section>
   );
+}
+
+function Advice({ runCount }: { readonly runCount: number }) {
+  const { clusters } = useActions();
+  const advice = usePlayground(({ clock, challenge }) => {
+    if (clock.program !== undefined) return NO_PROGRAM_RUN;
+    if (clusters.isAttached) {
+      return 'An entry opens beside the real cluster, which keeps running. The timeline of an open page is listed once that page is closed.';
+    }
+    if (challenge !== undefined) {
+      return 'A challenge keeps your solution with the fewest moves, and your last unsolved attempt.';
+    }
+    if (!hasRun(clock)) return undefined;
+    return runCount > 1
+      ? 'Opening a run saves the current one. A run replays exactly, so you can continue from any moment.'
+      : 'Select an event and ask “What if…” to start a second run. Then compare the two.';
+  });
+  return advice !== undefined && <p className="note">{advice}</p>;
 }
 
 /** Reads the list, after the present run is saved, and again after each change. */

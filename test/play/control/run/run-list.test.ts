@@ -133,7 +133,7 @@ describe('The list of saved runs', () => {
       createId: () => 'x',
     });
     await expect(list.add(run)).rejects.toThrow(
-      /^The browser cannot save the run: its storage is full\. Delete saved runs, or save this one as a file\.$/,
+      /^The browser cannot save the run: its storage is full\. Delete entries of Runs, or save this one as a file\.$/,
     );
   });
 });

@@ -11,7 +11,7 @@ import { type ContinuedRecording, Recordings, withinLimit } from './recordings.t
 import type { Recorder } from './recorder.ts';
 
 const ADVICE = 'save it with Share and export';
-const DAMAGED = 'A new timeline starts. This browser has an earlier one, but that is damaged.';
+const DAMAGED = 'A new timeline starts. Runs has an earlier one, but that is damaged.';
 
 /** The last recorder of this page. The page attaches anew before it gives up the cluster that it shows, which can be the same one. */
 const lastRecorders = new WeakMap<RecordingStore, Recorder>();

@@ -134,7 +134,7 @@ it('a recording without a readable part is named, and a new one is stored', asyn
   const second = await open();
   await pass(2_000);
   expect(second.notices.map(({ message }) => message)).toEqual([
-    'A new timeline starts. This browser has an earlier one, but that is damaged.',
+    'A new timeline starts. Runs has an earlier one, but that is damaged.',
   ]);
   expect(browser.stored.size).toBe(2);
 });
