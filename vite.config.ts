@@ -96,7 +96,7 @@ const fileGroups: Rolldown.CodeSplittingGroup[] = [
       'stage-tooltip',
     ),
   },
-  { name: 'links', test: matchModules('runs/links', 'show-harm') },
+  { name: 'links', test: matchModules('runs/links', 'runs/beside', 'show-harm') },
   {
     name: 'marks',
     test: matchModules(

@@ -8,7 +8,8 @@ import { InvariantWatcher, loadChallengeOpener, loadStoryOpener } from './regist
 import { type LinkView, type StartPage, toRunView } from '../state/tab-view.ts';
 import type { WiredPlayground } from '../state/playground.ts';
 import { SHARED } from '../state/runs/run-titles.ts';
-import { showBeside, showLinked } from '../state/runs/links.ts';
+import { showBeside } from '../state/runs/beside.ts';
+import { showLinked } from '../state/runs/links.ts';
 import { dropLink, keepLink } from '../state/runs/keep-link.ts';
 import { findWatchStarts } from '../state/runs/watch-starts.ts';
 import { sharedLinkStore } from '../state/shared-link.ts';

@@ -6,7 +6,7 @@ import type { ReadRun } from '../../core/run-input/run-file.ts';
 import { openLogs } from '../state/places.ts';
 import type { WiredPlayground } from '../state/playground.ts';
 import { openFile } from '../state/runs/files.ts';
-import { startBeside } from '../state/runs/links.ts';
+import { startBeside } from '../state/runs/beside.ts';
 import { loadFileOpener, loadStoryOpener } from './registry.ts';
 
 /** Shows the file of the `whitewater play FILE` that serves this page. A run opens beside the page's own cluster, and `play` starts it. */

@@ -5,7 +5,6 @@ import { digestActions, NO_ACTIONS } from '../../play/control/run/run-digest.ts'
 import { decodeLink } from '../../play/control/run/run-link.ts';
 import { forget, recall } from '../widgets/memory.ts';
 import { QUESTION_RUN } from './runs/run-titles.ts';
-import { OWN_VIEW, type TabView } from './tab-view.ts';
 
 const text = v.string();
 
@@ -32,7 +31,7 @@ const challengeFields = {
   run: v.custom<Run>((run) => typeof run === 'object' && run !== null),
 };
 
-const viewSchema: v.GenericSchema<unknown, TabView> = v.variant('type', [
+const viewSchema = v.variant('type', [
   v.object({
     type: v.literal('run'),
     ...besideFields,
@@ -52,17 +51,20 @@ const viewSchema: v.GenericSchema<unknown, TabView> = v.variant('type', [
   }),
 ]);
 
+type StoredView = v.InferOutput<typeof viewSchema>;
+
 function readJson<Value>(schema: v.GenericSchema<unknown, Value>, json: string): Value | undefined {
   const read = v.safeParse(v.pipe(text, v.parseJson(), schema), json);
   return read.success ? read.output : undefined;
 }
 
-export function parseView(json: string): TabView {
-  return readJson(viewSchema, json) ?? OWN_VIEW;
+/** Returns undefined for a damaged view. */
+export function parseView(json: string): StoredView | undefined {
+  return readJson(viewSchema, json);
 }
 
 /** Reads and removes the keys in which version 2.0.0 stored the parts of a view. */
-export function takeViewOfVersion2(): TabView {
+export function takeViewOfVersion2(): StoredView {
   const keys = ['link', 'link-run', 'shared-link', 'challenge', 'typed-run', 'left-question'];
   const [title = '', link = '', hash = '', challengeJson = '', typedJson = '', question] = keys.map((key) =>
     recall(key, 'sessionStorage'),

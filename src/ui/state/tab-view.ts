@@ -117,7 +117,7 @@ export async function readStoredView(): Promise<TabView> {
   if (stored === undefined && !recall('link', 'sessionStorage')) return OWN_VIEW;
   // A tab with its own cluster needs no schema.
   const { parseView, takeViewOfVersion2 } = await import('./tab-view-format.ts');
-  const view = stored === undefined ? takeViewOfVersion2() : parseView(stored);
+  const view = stored === undefined ? takeViewOfVersion2() : (parseView(stored) ?? OWN_VIEW);
   storeView(view);
   return view;
 }

@@ -207,11 +207,12 @@ it('a new tab gets the first cluster also while another page reads its journal',
     const hold = (name: string) =>
       new Promise<() => void>((held) => void navigator.locks.request(name, () => new Promise<void>(held)));
     const releases = [await hold('whitewater/slot-1'), await hold('whitewater/slot-1/reader')];
-    const timer = setInterval(async () => {
+    const releaseIfAwaited = async (): Promise<void> => {
       if ((await navigator.locks.query()).pending?.length === 0) return;
       clearInterval(timer);
       for (const release of releases) release();
-    }, 20);
+    };
+    const timer = setInterval(() => void releaseIfAwaited(), 20);
   });
   const { page } = await openPlayground({ ...options, context });
   await page.evaluate(() => whitewater.play());

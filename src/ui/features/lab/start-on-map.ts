@@ -28,7 +28,7 @@ export async function startOnMap(page: Page, { name, settings }: LabChoice): Pro
     untilUs: 0,
   };
   const { actions } = page;
-  const { startBeside } = await loadChunk(import('../../state/runs/links.ts'));
+  const { startBeside } = await loadChunk(import('../../state/runs/beside.ts'));
   // These regions are no new choice on the map.
   takeMapRegions('beside', regions);
   openPlace('play');

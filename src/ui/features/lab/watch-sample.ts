@@ -16,7 +16,7 @@ export async function watchSample(
   const run = runOfSample(one, sample);
   if (run === undefined) return;
   const { actions } = page;
-  const { startBeside } = await loadChunk(import('../../state/runs/links.ts'));
+  const { startBeside } = await loadChunk(import('../../state/runs/beside.ts'));
   const crashedUs = sample.type === 'failover' ? sample.failover?.crashedUs : undefined;
   openPlace('play');
   await actions.whenShown(() =>

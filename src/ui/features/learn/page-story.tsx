@@ -5,7 +5,7 @@ import { parseStory } from '../../../learn/stories/story.ts';
 import type { Run } from '../../../core/run/run.ts';
 import { useActions, usePlaygroundStore } from '../../state/hooks.ts';
 import { openPlace } from '../../state/places.ts';
-import { prepareBeside } from '../../state/runs/links.ts';
+import { prepareBeside } from '../../state/runs/beside.ts';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import { leaveStory } from './leave-story.ts';
 import { StoryScreen } from './story-screen.tsx';

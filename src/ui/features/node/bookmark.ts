@@ -1,7 +1,8 @@
 import type { Run } from '../../../core/run/run.ts';
 import type { PlaygroundContextValue } from '../../state/hooks.ts';
 import { type Inspection, inspectionOf } from '../../state/inspection.ts';
-import { closeLink, showBeside, showLinked } from '../../state/runs/links.ts';
+import { closeBeside, showBeside } from '../../state/runs/beside.ts';
+import { showLinked } from '../../state/runs/links.ts';
 import { endHarmWithRun, offerReturn } from '../../state/runs/show-harm.ts';
 import type { Playground } from '../../state/store.ts';
 import { type TabView, toRunView, viewOf } from '../../state/tab-view.ts';
@@ -45,7 +46,7 @@ export async function openBookmark(page: Page, bookmark: Bookmark): Promise<void
 
 /** The page's own cluster was only paused. A run beside it was replaced by the other run, so it is played again to its end. */
 async function restoreRun(page: Page, { run, view }: BookmarkedRun): Promise<void> {
-  if (view.type === 'own') return closeLink(page.store, page.actions);
+  if (view.type === 'own') return closeBeside(page.store, page.actions);
   await showBeside(page, run, toRunView(view));
   return showLinked(page, { run, moment: { atUs: run.untilUs } });
 }

@@ -25,7 +25,7 @@ export async function showRecording(
   if (choice !== lastChoice) return false;
   idsOfControls.set(control, recording.id);
   if (store.getState().opened !== undefined) {
-    await (await loadChunk(import('../../state/runs/links.ts'))).leaveLink(store, actions);
+    await (await loadChunk(import('../../state/runs/beside.ts'))).leaveBeside(store, actions);
   }
   await actions.clusters.showFile(control);
   return actions.whenShown(async () => store.getState().control === control);

@@ -1,7 +1,7 @@
 import type { Run } from '../../../core/run/run.ts';
 import type { PlaygroundContextValue } from '../../state/hooks.ts';
 import { openPlace } from '../../state/places.ts';
-import { prepareBeside } from '../../state/runs/links.ts';
+import { prepareBeside } from '../../state/runs/beside.ts';
 import type { TypedAnswer } from '../../state/tab-view.ts';
 import { releaseClock } from './use-held-clock.ts';
 

@@ -19,7 +19,7 @@ export async function openFile(
   const { clusters, notify, replaceRun } = actions;
   const { readOpenedFile } = await loadChunk(import('../../../play/control/files/open-file.ts'));
   const opened = await readOpenedFile(file, { timeUnit });
-  if (store.getState().opened !== undefined) await (await loadChunk(import('./links.ts'))).leaveLink(store, actions);
+  if (store.getState().opened !== undefined) await (await loadChunk(import('./beside.ts'))).leaveBeside(store, actions);
   if ('recorded' in opened) {
     await clusters.showFile(opened.recorded);
     store.setState({ source: { file, timeUnit } });

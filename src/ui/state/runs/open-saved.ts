@@ -3,7 +3,8 @@ import { type Run, RUN_TIME_LIMIT } from '../../../core/run/run.ts';
 import type { RunControl } from '../../../play/control/run-control.ts';
 import { type ListedRun, requireRun } from '../../../play/control/run/run-list.ts';
 import type { PlaygroundContextValue } from '../hooks.ts';
-import { showLinked, startBeside } from './links.ts';
+import { startBeside } from './beside.ts';
+import { showLinked } from './links.ts';
 import { presentRunOf, savedRunsOf } from './saved-runs.ts';
 
 type Page = Pick<PlaygroundContextValue, 'store' | 'actions'>;

@@ -4,7 +4,7 @@ import type { BranchPoint } from '../../../core/timeline/branches/branch.ts';
 import type { Run } from '../../../core/run/run.ts';
 import { openPlace } from '../places.ts';
 import type { PlaygroundActions, PlaygroundStore } from '../store.ts';
-import { leaveLink } from './links.ts';
+import { leaveBeside } from './beside.ts';
 
 interface PlayProgramOptions extends PlayedProgram {
   /** A run of the exam, and the moment at which the person takes over. The clock stays paused there. */
@@ -17,7 +17,7 @@ export async function playProgram(
   actions: PlaygroundActions,
   { from, ...program }: PlayProgramOptions,
 ): Promise<void> {
-  await leaveLink(store, actions);
+  await leaveBeside(store, actions);
   const cluster = new ProgramCluster(program, pageFrames);
   await cluster.speed(cluster.usualSpeed);
   await actions.clusters.showFile(cluster);

@@ -6,7 +6,7 @@ import { sabotageNames } from '../../../core/raft/rules.ts';
 import type { PlaygroundContextValue } from '../hooks.ts';
 import { inspectionOf } from '../inspection.ts';
 import { openPlace } from '../places.ts';
-import { startBeside } from './links.ts';
+import { startBeside } from './beside.ts';
 
 /** At this speed a person can read each step of a script. */
 const MIN_SPEED = 0.05;

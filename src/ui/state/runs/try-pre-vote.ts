@@ -1,7 +1,7 @@
 import type { NodeId } from '../../../core/raft/types.ts';
 import { planPreVoteTrial, TRIAL_CUT_US } from '../../../core/timeline/branches/pre-vote-trial.ts';
 import type { PlaygroundContextValue } from '../hooks.ts';
-import { startBeside } from './links.ts';
+import { startBeside } from './beside.ts';
 
 /** Plays the same partition in a cluster with pre-vote, beside the page's own cluster. */
 export async function tryPreVote(

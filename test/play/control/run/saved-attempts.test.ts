@@ -165,7 +165,7 @@ it('holds the best solution and the last open attempt after any steps in two tab
       expect([movesOf(true), movesOf(false)]).toEqual([best ? [best] : [], open ? [open] : []]);
     }
   };
-  await fc.assert(fc.asyncProperty(fc.array(step, { maxLength: 30, size: 'max' }), play), { seed: 7, numRuns: 150 });
+  await fc.assert(fc.property(fc.array(step, { maxLength: 30, size: 'max' }), play), { seed: 7, numRuns: 150 });
 });
 
 it('gives equal digests to data whose fields are in another order, and ignores a reload', () => {

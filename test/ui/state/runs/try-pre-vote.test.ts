@@ -3,7 +3,7 @@ import { expect, it, vi } from 'vitest';
 import type { Run } from '../../../../src/core/run/run.ts';
 import { createFrameScheduler } from '../../../../src/ui/state/frame-scheduler.ts';
 import { wirePlayground } from '../../../../src/ui/state/playground.ts';
-import { closeLink, saveChanges } from '../../../../src/ui/state/runs/links.ts';
+import { closeBeside, saveChanges } from '../../../../src/ui/state/runs/beside.ts';
 import { savedRunsOf } from '../../../../src/ui/state/runs/saved-runs.ts';
 import { tryPreVote } from '../../../../src/ui/state/runs/try-pre-vote.ts';
 import { createSimulatedCluster } from '../../../support/simulated-cluster.ts';
@@ -24,7 +24,7 @@ it('the run with pre-vote is saved only if a person has changed it', async () =>
 
   const action = { type: 'kill', node: 'n2' } as const;
   await actions.change({ type: 'action', action }, (control) => control.act(action));
-  await closeLink(store, actions);
+  await closeBeside(store, actions);
   const { runs } = await savedRunsOf(store, actions).list.read();
   expect(runs.map(({ name, run }) => [name, run.actions.at(-1)?.action])).toEqual([['With pre-vote', action]]);
 });

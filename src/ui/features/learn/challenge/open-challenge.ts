@@ -11,7 +11,7 @@ import { checkRun } from '../../../../core/run-input/run-file.ts';
 import type { Run } from '../../../../core/run/run.ts';
 import { openPlace } from '../../../state/places.ts';
 import { holdsUnsavedData } from '../../../state/notice.ts';
-import { saveChanges, showBeside, takeAsOriginal } from '../../../state/runs/links.ts';
+import { saveChanges, showBeside, takeAsOriginal } from '../../../state/runs/beside.ts';
 import { savedRunsOf } from '../../../state/runs/saved-runs.ts';
 import {
   type ChallengeView,
@@ -35,7 +35,10 @@ export async function openChallenge(page: ChallengePage, yaml: string): Promise<
   await saveChanges(page.store, page.actions);
   const view = viewOf(page.store.getState().control);
   const isOpen = view.type === 'challenge' && view.savedAs === 'unsolved' && view.attemptId !== undefined;
-  if (isOpen && view.yaml === yaml) return openPlace('play');
+  if (isOpen && view.yaml === yaml) {
+    openPlace('play');
+    return;
+  }
   const { list } = savedRunsOf(page.store, page.actions);
   // Without the storage, a challenge can still be played. The panel of the runs reports the failure.
   const saved = await findUnsolved(list, taskIdOf(task.challenge)).catch(() => undefined);
@@ -48,7 +51,6 @@ export async function openChallenge(page: ChallengePage, yaml: string): Promise<
   ) {
     await show(page, task, checked.run, 'own', stateOfEntry(saved.id, saved.attempt));
   } else await show(page, task, task.start, 'own');
-  return undefined;
 }
 
 export async function restartChallenge(page: ChallengePage, task: Task): Promise<void> {

@@ -7,7 +7,8 @@ import { useActions, usePlaygroundStore, useShown } from '../../../state/hooks.t
 import { inspectionOf } from '../../../state/inspection.ts';
 import { openChapter, openPlace, placeInAddress, useChapter } from '../../../state/places.ts';
 import { addressOfLink } from '../../../state/runs/copy-link.ts';
-import { showLinked, startBeside } from '../../../state/runs/links.ts';
+import { startBeside } from '../../../state/runs/beside.ts';
+import { showLinked } from '../../../state/runs/links.ts';
 import { returnToQuestion } from '../../../state/runs/question-return.ts';
 import { QUESTION_RUN } from '../../../state/runs/run-titles.ts';
 import { offerReturn, showHarm } from '../../../state/runs/show-harm.ts';
