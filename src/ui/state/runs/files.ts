@@ -8,12 +8,12 @@ import type { PlaygroundActions, PlaygroundStore } from '../store.ts';
 
 /**
  * Replays the run in a file, or shows the events in it. Rejects if the file has no format that the page knows; then everything stays as
- * it is.
+ * it is. A run replaces the page's own cluster, and opens beside a real one.
  */
 export async function openFile(
   store: PlaygroundStore,
   file: File,
-  actions: OpeningActions,
+  actions: PlaygroundActions,
   timeUnit?: TimeUnit,
 ): Promise<void> {
   const { clusters, notify, replaceRun } = actions;
@@ -25,8 +25,15 @@ export async function openFile(
     store.setState({ source: { file, timeUnit } });
     return;
   }
-  await clusters.closeFile();
   const { run, remark } = opened.run;
+  if (clusters.isAttached) {
+    const { startBeside } = await loadChunk(import('./beside.ts'));
+    const control = await actions.outOfSight(() => startBeside({ store, actions }, run, file.name));
+    if (remark !== undefined) notify('info', remark);
+    await control.play({ staysByHand: true });
+    return;
+  }
+  await clusters.closeFile();
   await replaceRun(async (control) => {
     await control.load(run);
     if (remark !== undefined) notify('info', remark);
@@ -34,15 +41,13 @@ export async function openFile(
   }, run);
 }
 
-type OpeningActions = Pick<PlaygroundActions, 'clusters' | 'notify' | 'replaceRun' | 'show'>;
-
 /** Traces of other implementations of Raft that the page offers. */
 export const sampleTraces = [
   { name: 'A leader fails', path: 'samples/leader-fails.raft.ndjson' },
   { name: 'A bug: find the broken invariant', path: 'samples/lost-entry.raft.ndjson' },
 ] as const;
 
-export async function openSample(store: PlaygroundStore, path: string, actions: OpeningActions): Promise<void> {
+export async function openSample(store: PlaygroundStore, path: string, actions: PlaygroundActions): Promise<void> {
   const response = await fetch(path);
   if (!response.ok) throw new ClusterError('The server of this page does not have the sample.');
   await openFile(store, new File([await response.blob()], path.replace(/^.*\//, '')), actions);
