@@ -102,7 +102,7 @@ const healAll: Step = {
   name: 'click Heal',
   kind: 'acts',
   perform: async ({ tab: { page } }) => {
-    const heal = page.getByTitle('Heal all cuts');
+    const heal = page.getByTitle('Heal all cuts', { exact: true });
     if ((await heal.count()) > 0) await heal.click();
   },
 };
