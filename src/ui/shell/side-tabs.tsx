@@ -56,6 +56,11 @@ export function SideTabs({ sheet }: { readonly sheet: Sheet | undefined }) {
     if (!tab || !list.current) return;
     list.current.scrollLeft = tab.offsetLeft + (tab.offsetWidth - list.current.clientWidth) / 2;
   }, [shown]);
+  useEffect(() => {
+    // Below tall cards, the entries would be out of sight.
+    if (shown === 'runs' && sheet === undefined) list.current?.closest('.side')?.scrollTo({ top: innerHeight });
+  }, [shown, sheet]);
+  const isReal = usePlayground(({ clock }) => clock.real !== undefined);
   const isMaximized = usePlayground(isSideMaximized);
   const choose = (id: string): void =>
     store.setState((now) => ({
@@ -129,7 +134,10 @@ export function SideTabs({ sheet }: { readonly sheet: Sheet | undefined }) {
       {sideTabs.map(
         (tab) => tab.request && <TabListener key={tab.id} request={tab.request} onShow={() => show(tab)} />,
       )}
-      {!hasSecondRun && sheet === undefined && <SecondRunWatcher load="later" onFound={setHasSecondRun} />}
+      {/* The first notice of a real cluster can point to Runs. */}
+      {!hasSecondRun && sheet === undefined && (
+        <SecondRunWatcher load={isReal ? 'now' : 'later'} onFound={setHasSecondRun} />
+      )}
     </Tabs.Root>
   );
 }

@@ -7,7 +7,7 @@ import type { Run } from '../../../core/run/run.ts';
 import type { Timeline } from '../../../core/timeline/timeline.ts';
 import type { View } from '../../../core/timeline/view/view.ts';
 import type { World } from '../../../core/run/world.ts';
-import type { ClockStatus } from '../clock-status.ts';
+import type { ClockStatus, OpenedFile } from '../clock-status.ts';
 import type { ClusterControl } from '../cluster-control.ts';
 import { ClusterError, READ_ONLY } from '../cluster-error.ts';
 import type { ClusterStatus } from '../status-types.ts';
@@ -17,6 +17,8 @@ import { statusOf } from '../cluster-status.ts';
 import { RequestIds, UndoStack } from '../run/action-log.ts';
 import { ClusterBase } from '../run/cluster-base.ts';
 
+type FileFacts = Omit<Trace, 'events'> & Pick<OpenedFile, 'startMs'>;
+
 const AT_ITS_END = 'The file ends here. Go to an earlier moment to play it.';
 
 /** The events of an opened file as a cluster that cannot be changed. It has no nodes, only its timeline. */
@@ -24,11 +26,11 @@ export class RecordedCluster extends ClusterBase implements ClusterControl {
   protected readonly undoStack = new UndoStack();
   protected readonly requestIds = new RequestIds();
   readonly #name: string;
-  readonly #trace: Omit<Trace, 'events'>;
+  readonly #trace: FileFacts;
   readonly #timeline: Timeline;
   #speed = 1;
 
-  constructor(name: string, trace: Omit<Trace, 'events'>, timeline: Timeline) {
+  constructor(name: string, trace: FileFacts, timeline: Timeline) {
     super();
     this.#name = name;
     this.#trace = trace;
@@ -115,7 +117,8 @@ export class RecordedCluster extends ClusterBase implements ClusterControl {
   }
 
   protected get clockStatus(): ClockStatus {
-    const { format, hasOpenTimeUnit, origin, names, isPartial, remark, examFailure, deviceNames } = this.#trace;
+    const { format, hasOpenTimeUnit, origin, names, isPartial, remark, examFailure, deviceNames, startMs } =
+      this.#trace;
     const invariants: readonly InvariantName[] = this.#trace.invariants;
     return {
       nowUs: this.#timeline.view.atUs,
@@ -135,6 +138,7 @@ export class RecordedCluster extends ClusterBase implements ClusterControl {
         ...remarkOf(examFailure && describeRecordedFailure(examFailure), remark),
         ...(examFailure && { examFailure }),
         ...(deviceNames && { deviceNames }),
+        ...(startMs !== undefined && { startMs }),
       },
     };
   }

@@ -35,7 +35,7 @@ export function describeRecording({ lengthUs, nodeCount, sizeBytes, expiryMs, ma
 }
 
 function shownLength(lengthUs: number): string {
-  const seconds = Math.ceil(lengthUs / 1_000_000);
+  const seconds = Math.max(1, Math.round(lengthUs / 1_000_000));
   if (seconds < 120) return `${seconds} s`;
   const minutes = Math.round(seconds / 60);
   return minutes < 120 ? `${minutes} min` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;

@@ -192,7 +192,8 @@ function RunRow({ run, isPresent, change, onDeleted, counterpart, onCompare }: R
   const [isRenaming, setRenaming] = useState(false);
   const { id, name, parent } = run;
   const seconds = secondsOf(run.run.untilUs);
-  const actionCount = pluralize(run.run.actions.length, 'action');
+  // The name of an attempt has its moves, and its run also has the actions of the challenge's start.
+  const actionCount = run.attempt === undefined && pluralize(run.run.actions.length, 'action');
   const rename = (text: string): void => {
     setRenaming(false);
     if (text.trim() !== name) change(() => saved.list.rename(id, text));
@@ -267,7 +268,8 @@ function RunRow({ run, isPresent, change, onDeleted, counterpart, onCompare }: R
           isPresent && 'Shown now',
           parent !== undefined && `branch at ${secondsOf(parent.untilUs)} s`,
           // The present run goes on after it was saved.
-          isPresent ? `saved at ${seconds} s with ${actionCount}` : `${seconds} s long · ${actionCount}`,
+          isPresent ? `saved at ${seconds} s` : `${seconds} s long`,
+          actionCount,
           shownDate(run.savedMs),
           shownSize(run.sizeBytes),
         ]

@@ -1,7 +1,7 @@
 import { countOf } from '../../../../core/base/text.ts';
 import { MAX_ARCHIVED_EVENTS } from '../../../../core/timeline/archive/archive.ts';
 import { HeartbeatFilter, type IndexedEvent } from '../../../../core/timeline/archive/heartbeat-filter.ts';
-import { EventMerge } from '../../../../core/timeline/events/event-merge.ts';
+import { EventMerge, targetOf } from '../../../../core/timeline/events/event-merge.ts';
 import type { TimelineEvent } from '../../../../core/timeline/events/event.ts';
 import { ContactTracker } from '../../../../core/timeline/outages/contact-tracker.ts';
 import { describeStorageFailure } from '../../browser/storage-words.ts';
@@ -67,6 +67,7 @@ export class Recorder {
   #open: OpenRecording | undefined;
   #hasHead: boolean;
   #isWhole = true;
+  readonly #heard = new Set<string>();
   #hasWriteOrFault = false;
   /** Never rejects. Undefined while nothing is being opened or written. */
   #work: Promise<void> | undefined;
@@ -87,8 +88,11 @@ export class Recorder {
   add(stream: string, events: readonly TimelineEvent[]): void {
     this.#merge?.add(stream, events);
     const ports = this.#open?.ports;
-    // A page that has been away itself loses contact with all nodes, which is no fault of the cluster.
-    const counts = (timed: TimelineEvent): boolean => !isLossOfContact(timed) || ports?.isWaking() === false;
+    for (const { actor, event } of events)
+      if (event.type === 'state-report' || event.type === 'started') this.#heard.add(actor);
+    // A node that was absent from the start is no fault of this lesson. Nor is it one if the page itself has been away.
+    const counts = (timed: TimelineEvent): boolean =>
+      !isLossOfContact(timed) || (this.#heard.has(targetOf(timed)) && ports?.isWaking() === false);
     this.#hasWriteOrFault ||= events.some((timed) => isWriteOrFault(timed) && counts(timed));
     if (ports === undefined) return;
     if (this.#work === undefined) {

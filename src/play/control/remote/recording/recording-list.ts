@@ -71,6 +71,7 @@ export class RecordingList {
     const trace = {
       format: 'the recording of a real cluster',
       origin: 'real',
+      startMs: head.originUs / 1_000,
       seed: 0,
       config,
       names: {},

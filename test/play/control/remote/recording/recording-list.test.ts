@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { Action } from '../../../../../src/core/run/action.ts';
 import { defaultRunConfig } from '../../../../../src/core/run/run.ts';
+import { Simulator } from '../../../../../src/core/sim/simulator.ts';
 import type { TimelineEvent } from '../../../../../src/core/timeline/events/event.ts';
 import { deleteExpired } from '../../../../../src/play/control/remote/recording/expiry.ts';
 import { INVITATION_KEY, readKeptKeys } from '../../../../../src/play/control/remote/recording/page-secrets.ts';
@@ -24,6 +25,9 @@ const append = (operation: object): TimelineEvent => {
   const entries = [{ type: 'command', index: 1, term: 1, command } as const];
   return { atUs: 2e6, actor: 'n1', event: { type: 'entries-appended', entries, from: undefined } };
 };
+const startOfNode = new Simulator({ seed: 1, config: defaultRunConfig })
+  .takeEvents()
+  .filter(({ actor, event }) => actor === 'n2' && event.type === 'started');
 
 let browser: MemoryRecordings;
 let items: Map<string, string>;
@@ -42,7 +46,10 @@ afterEach(() => {
 });
 
 /** Resolves to the id of a recording of that event. */
-async function record(event: TimelineEvent, { token = INVITATION, isWaking = false } = {}): Promise<string> {
+async function record(
+  event: TimelineEvent,
+  { token = INVITATION, isWaking = false, hasHeard = true } = {},
+): Promise<string> {
   const recordings = new Recordings(browser.openPage(), token, token === INVITATION);
   const claiming = recordings.begin('cluster', defaultRunConfig, Date.now() * 1_000);
   const recorder = new Recorder(undefined);
@@ -55,6 +62,7 @@ async function record(event: TimelineEvent, { token = INVITATION, isWaking = fal
     onEnd: (reason) => expect.unreachable(reason),
   });
   await vi.waitUntil(() => recorder.identity);
+  if (hasHeard) recorder.add('n2', startOfNode);
   recorder.add(event.actor, [event]);
   expect(await recorder.close()).toBe(true);
   return (await claiming).id;
@@ -71,9 +79,10 @@ it('only a hosted recording with a write or a fault outlasts 30 days, also on a 
   await record(join);
   await record(append({ type: 'get', key: 'x' }));
   await record(loss, { isWaking: true });
+  await record(loss, { hasHeard: false });
   await record(kill, { token: 'a token' });
   items.clear();
-  expect(await cleanUpAfter(29)).toHaveLength(7);
+  expect(await cleanUpAfter(29)).toHaveLength(8);
   expect(await cleanUpAfter(2)).toEqual(kept);
   expect(await cleanUpAfter(1_000)).toEqual(kept);
   expect(await list.read()).toEqual({ recordings: [], unreadable: kept });
@@ -114,7 +123,7 @@ it('the key of a replaced invitation stays until its last recording is deleted, 
   const restore = await list.delete(second);
   expect([readKeptKeys(), browser.stored.size]).toEqual([[], 0]);
   await restore();
-  expect(await (await list.open(second, 'Lesson')).events()).toMatchObject([kill]);
+  expect(await (await list.open(second, 'Lesson')).events()).toMatchObject([...startOfNode, kill]);
 });
 
 it('a kept key goes when its last recording expires', async () => {
