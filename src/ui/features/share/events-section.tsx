@@ -93,7 +93,8 @@ export function EventsSection({ playground }: SectionProps) {
       </p>
       {format === 'html' ? (
         <div className="export-preview page-preview" inert>
-          <iframe title="Start of the file" sandbox="" srcDoc={start} />
+          {/* New content in the same frame would add an entry to the browser’s history, at which Back does nothing. */}
+          <iframe key={start} title="Start of the file" sandbox="" srcDoc={start} />
         </div>
       ) : (
         <TextPreview text={start.slice(0, PREVIEW_LENGTH)} />
