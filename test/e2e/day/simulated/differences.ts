@@ -71,11 +71,17 @@ function compareKeys(compare: Compare, { rows, removed, summary, hasNote }: Draw
   const newest = nodes.find((node) => nodes.every(({ lastApplied }) => lastApplied <= node.lastApplied))?.store ?? {};
   for (const { key, groups } of rows) {
     compare(`the newest value of ${key}`, groups[0]?.value, newest[key]);
-    compare(`the number of values of ${key}`, groups.length, new Set(nodes.map(({ store }) => store[key])).size);
-    for (const { value, holders } of groups) {
+    // Nodes without the key form two groups if some of them have its entry: "not applied" and "missing".
+    const byValue = Map.groupBy(groups, ({ value }) => value);
+    const drawnCount = groups.filter(({ value }) => value !== undefined).length + Number(byValue.has(undefined));
+    compare(`the number of values of ${key}`, drawnCount, new Set(nodes.map(({ store }) => store[key])).size);
+    for (const [value, same] of byValue) {
       const real = [...shown].flatMap(([id, { store }]) => (store[key] === value ? id : [])).sort();
-      const drawn = holders.match(/n\d+/g)?.sort() ?? Number(/\d+/.exec(holders)?.[0] ?? shown.size);
-      compare(`the nodes with ${key}=${value}`, drawn, typeof drawn === 'number' ? real.length : real);
+      const drawn = same.map(({ holders }) => holders.match(/n\d+/g) ?? Number(/\d+/.exec(holders)?.[0] ?? shown.size));
+      const count = drawn.reduce<number>((sum, one) => sum + (typeof one === 'number' ? one : one.length), 0);
+      const names = drawn.flatMap((one) => (typeof one === 'number' ? [] : one)).sort();
+      const areNamed = names.length === count;
+      compare(`the nodes with ${key}=${value}`, areNamed ? names : count, areNamed ? real : real.length);
     }
   }
 
