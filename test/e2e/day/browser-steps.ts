@@ -4,8 +4,8 @@ import { decodeLink } from '../../../src/play/control/run/run-link.ts';
 import { eventually } from '../../support/eventually.ts';
 import { goToPlace, waitForStatus } from '../support/playground.ts';
 import { describeWork, readExport } from './find-work.ts';
-import type { Person } from './person.ts';
-import { type Choice, pick, type Step } from './step.ts';
+import type { Choice, Person, Step } from './person.ts';
+import { pick } from './pick.ts';
 import { OTHER_SITE, type Tab } from './tab.ts';
 import { listRunMarks } from './work-list.ts';
 

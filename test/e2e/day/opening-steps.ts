@@ -7,8 +7,8 @@ import { encodeLink, encodeStory } from '../../../src/play/control/run/run-link.
 import { root } from '../../../scripts/root.mjs';
 import { eventually } from '../../support/eventually.ts';
 import { goToPlace } from '../support/playground.ts';
-import type { Person } from './person.ts';
-import { type Choice, pick, type Step } from './step.ts';
+import type { Choice, Person, Step } from './person.ts';
+import { pick } from './pick.ts';
 import type { Tab } from './tab.ts';
 
 const HOMEWORK_TITLE = 'A rival';

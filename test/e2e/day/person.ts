@@ -1,9 +1,40 @@
 import type { BrowserContext } from 'playwright-core';
+import type { Random } from '../../../src/core/raft/random.ts';
 import { openPage } from '../support/browser.ts';
 import { installClock } from './device-clock.ts';
-import type { Site } from './step.ts';
 import { CALM_SCREEN, Tab, USUAL_SCREEN } from './tab.ts';
-import { WorkList } from './work-list.ts';
+import { type StepKind, WorkList } from './work-list.ts';
+
+/** One thing that happens during a day. */
+export interface Step {
+  readonly name: string;
+  readonly kind: StepKind;
+  readonly perform: (person: Person) => Promise<unknown>;
+}
+
+/** A step that is not possible now is falsy. */
+export type Choice = readonly [weight: number, step: Step | false | '' | undefined];
+
+/** The server of the page, and the real cluster if there is one. */
+export interface Site {
+  /** The address that a person opens. */
+  readonly address: string;
+  /** False while the browser cannot load the page. */
+  readonly isServed: boolean;
+  /** False while the browser's device sleeps. */
+  readonly isAwake: boolean;
+  readonly isReal: boolean;
+  /** The steps that only this site has. */
+  listChoices(random: Random, person: Person): readonly Choice[];
+  /** Throws if the real cluster, or the page that shows it, is not as the steps so far require. */
+  check(person: Person): Promise<void>;
+  /** Returns the next step that must happen before the day can end. */
+  findClosingStep?(person: Person): Step | undefined;
+  prepareTab?(tab: Tab): Promise<void>;
+  stepClocks?(seconds: number): void;
+  /** For the message of a failure. */
+  readonly notes?: string;
+}
 
 /** A person with one browser, its tabs and its clock. */
 export class Person {

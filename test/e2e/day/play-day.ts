@@ -9,11 +9,11 @@ import { getRun } from '../support/playground.ts';
 import { listBrowserChoices } from './browser-steps.ts';
 import { findAllWork } from './find-work.ts';
 import { listOpeningChoices } from './opening-steps.ts';
-import { Person } from './person.ts';
+import { Person, type Site, type Step } from './person.ts';
 import { compareWhenDrawn } from './simulated/compare.ts';
 import type { Look } from './simulated/drawn-state.ts';
 import { listSimulatedChoices, wait } from './simulated/steps.ts';
-import { pickByWeight, type Site, type Step } from './step.ts';
+import { pickByWeight } from './pick.ts';
 import type { Tab } from './tab.ts';
 import { listRunMarks } from './work-list.ts';
 

@@ -1,7 +1,7 @@
 import { inject, it } from 'vitest';
 import { listCoveringSeeds } from '../../support/scale.ts';
 import { DAY_TIMEOUT_MS, playDay } from './play-day.ts';
-import type { Site } from './step.ts';
+import type { Site } from './person.ts';
 
 const STEPS = 50;
 

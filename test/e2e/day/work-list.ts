@@ -2,8 +2,13 @@ import { isByMachine, isShutdown, type TimedAction } from '../../../src/core/run
 import type { Run } from '../../../src/core/run/run.ts';
 import type { TimelineEvent } from '../../../src/core/timeline/events/event.ts';
 import type { Look } from './simulated/drawn-state.ts';
-import type { Step } from './step.ts';
 import type { Tab } from './tab.ts';
+
+/**
+ * `acts` changes the cluster, and starts a branch in the past. `undoes` is Undo or Redo. `moves` shows another moment. `waits` lets
+ * time pass. `opens` shows another run, page or tab.
+ */
+export type StepKind = 'acts' | 'undoes' | 'moves' | 'waits' | 'looks' | 'opens';
 
 /** A write or a fault that the person has made. */
 export interface Work {
@@ -93,7 +98,7 @@ export class WorkList {
   }
 
   /** Follows a step in a simulated run. `before` is undefined if the step has opened this run. */
-  followRun(tab: Tab, kind: Step['kind'], before: Look | undefined, now: Look): void {
+  followRun(tab: Tab, kind: StepKind, before: Look | undefined, now: Look): void {
     const [earlier, marks] = [listRunMarks((before ?? now).run), listRunMarks(now.run)];
     const added = marks.filter((mark) => !earlier.includes(mark));
     const removed = earlier.filter((mark) => !marks.includes(mark));

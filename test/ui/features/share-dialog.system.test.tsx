@@ -80,7 +80,10 @@ it('the files of a real cluster are named by the local time, because it has no s
   const { clock } = (await withKey(<ShareDialog />)).playground.store.getState();
   const real = { ...clock, file: { origin: 'real' } } as typeof clock;
   expect(startOfFileName({ seed: 0, clock: real }, new Date(2027, 0, 5, 9, 7))).toBe('whitewater-2027-01-05-0907');
-  const recording = { ...clock, file: { origin: 'real', startMs: +new Date(2027, 0, 2, 8, 5) } } as typeof clock;
+  const recording = {
+    ...clock,
+    file: { origin: 'real', startMs: new Date(2027, 0, 2, 8, 5).getTime() },
+  } as typeof clock;
   expect(startOfFileName({ seed: 0, clock: recording })).toBe('whitewater-2027-01-02-0805');
   expect(startOfFileName({ seed: 7, clock })).toBe('whitewater-7');
 });

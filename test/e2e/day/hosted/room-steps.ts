@@ -1,6 +1,6 @@
 import { chance, createRandom } from '../../../../src/core/raft/random.ts';
 import type { Person } from '../person.ts';
-import { pickByWeight } from '../step.ts';
+import { pickByWeight } from '../pick.ts';
 import type { Classroom } from './classroom.ts';
 import { reopen, revive, sleep, startOver, wake } from './page-steps.ts';
 import {

@@ -1,7 +1,8 @@
 import type { Locator } from 'playwright-core';
 import { below, chance, type Random } from '../../../../src/core/raft/random.ts';
 import { chooseForNode, chooseInNodeMenu, runCommand } from '../../support/playground.ts';
-import { type Choice, pick as pickFrom, type Step } from '../step.ts';
+import type { Choice, Step } from '../person.ts';
+import { pick as pickFrom } from '../pick.ts';
 import type { SimulatedSight } from './compare.ts';
 
 /** Few keys, so that the last one is often deleted. */

@@ -88,8 +88,9 @@ export class Recorder {
   add(stream: string, events: readonly TimelineEvent[]): void {
     this.#merge?.add(stream, events);
     const ports = this.#open?.ports;
-    for (const { actor, event } of events)
+    for (const { actor, event } of events) {
       if (event.type === 'state-report' || event.type === 'started') this.#heard.add(actor);
+    }
     // A node that was absent from the start is no fault of this lesson. Nor is it one if the page itself has been away.
     const counts = (timed: TimelineEvent): boolean =>
       !isLossOfContact(timed) || (this.#heard.has(targetOf(timed)) && ports?.isWaking() === false);
