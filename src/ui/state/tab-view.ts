@@ -60,7 +60,7 @@ export interface ChallengeView extends BesideRun, Omit<AttemptState, 'original'>
 
 export type BesideView = RunView | LinkView | ChallengeView;
 
-/** What a tab shows in Play after a reload. A file, a program and a real cluster count as `own`, because no tab stores them. */
+/** The view of Play that a reload restores. A file, a program and a real cluster count as `own`, because no tab stores them. */
 export type TabView = { readonly type: 'own' } | BesideView;
 
 /** Starts the page with a run that is not its own cluster. */

@@ -19,7 +19,7 @@ export interface Attempt extends Omit<SavedAttempt, 'digest'> {
   readonly hasBegun: boolean;
 }
 
-/** What an attempt has saved so far. */
+/** The saved state of an attempt. */
 export interface AttemptState {
   /** The digest of its actions when it was opened, or looked at last. */
   readonly original: string;
