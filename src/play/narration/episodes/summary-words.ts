@@ -1,13 +1,4 @@
-import {
-  capitalize,
-  countOf,
-  durationOf,
-  listed,
-  oneLine,
-  percent,
-  pluralize,
-  splitFew,
-} from '../../../core/base/text.ts';
+import { capitalize, countOf, listed, oneLine, percent, pluralize, splitFew } from '../../../core/base/text.ts';
 import { describeRecordedFailure } from '../../../core/timeline/describe/recorded-failure.ts';
 import type { Excerpt } from '../../../core/timeline/export/excerpt.ts';
 import { hasAllRequests } from '../../../core/timeline/export/provenance.ts';
@@ -27,6 +18,16 @@ import {
 import type { Chronicle, NotedAction, NotedRequest, Stop } from './chronicle.ts';
 import { listNodes, reportMoment, nameRequest, timesOf } from '../names/report-names.ts';
 import { laterOutages, tellOutages } from './outage-summary.ts';
+import {
+  countNodes,
+  FOR_UNKNOWN_TIME,
+  hasLasted,
+  isFailure,
+  isLostContact,
+  nameStops,
+  tellContact,
+  tellStops,
+} from './stop-words.ts';
 import { tellStretches } from './stretch-words.ts';
 import { lengthOf, type Stretch } from './stretches.ts';
 import { listPending, resolveUnanswered, type WriteFates } from './write-fates.ts';
@@ -181,80 +182,7 @@ function nameCalm(chronicle: Chronicle, { knowsRoles, provenance }: Excerpt): st
   return provenance.origin === 'program' ? 'the cluster kept its leader' : 'no node failed';
 }
 
-function nameStops(stops: readonly Stop[]): string {
-  const count = new Set(stops.map(({ node }) => node)).size;
-  const [nodes, were] = count === 1 ? ['a node', 'was'] : [`${count} nodes`, 'were'];
-  if (stops.every(({ state }) => state === 'halted')) return `${nodes} halted`;
-  return `${nodes} ${were} stopped`;
-}
-
-/** The most sentences about stopped nodes. Beyond it the stops are counted. */
-const MAX_NAMED = 3;
 const MAX_COMMAND_LENGTH = 60;
-const FOR_UNKNOWN_TIME = 'for an unknown time';
-
-function isLostContact({ state }: Stop): boolean {
-  return state === 'unreachable';
-}
-
-function isFailure({ state }: Stop): boolean {
-  return state !== 'unreachable' && state !== 'shut down';
-}
-
-function hasLasted({ start, end }: Stretch): boolean {
-  return end?.atUs !== start.atUs;
-}
-
-function countNodes(stops: readonly Stop[]): string {
-  return pluralize(new Set(stops.map(({ node }) => node)).size, 'node');
-}
-
-/** `verb` is for the sentence that only counts them. */
-function tellStops(
-  stops: readonly Stop[],
-  verb: string,
-  excerpt: Excerpt,
-  isUnseen = (_stop: Stop): boolean => false,
-): string[] {
-  const { toUs } = excerpt;
-  const byNode = new Map<string, Stop[]>();
-  for (const stop of stops) {
-    const key = `${stop.node} ${stop.state}`;
-    byNode.set(key, [...(byNode.get(key) ?? []), stop]);
-  }
-  // Nodes that stopped together share a sentence.
-  const alike = new Map<string, string[]>();
-  for (const same of byNode.values()) {
-    const [first] = same;
-    if (first === undefined) continue;
-    const rest = `${first.state} ${same.some(isUnseen) ? FOR_UNKNOWN_TIME : tellStretches(same, toUs)}`;
-    alike.set(rest, [...(alike.get(rest) ?? []), first.node]);
-  }
-  const stopped = [...alike].map(
-    ([rest, nodes]) => `${listNodes(excerpt, nodes, 5)} ${nodes.length === 1 ? 'was' : 'were'} ${rest}.`,
-  );
-  const longestUs = stops.reduce((most, one) => Math.max(most, lengthOf(one, toUs)), 0);
-  if (stopped.length <= MAX_NAMED) return stopped;
-  const length = stops.some(isUnseen) ? '' : `, for ${durationOf(longestUs)} at most`;
-  return [`${countNodes(stops)} ${verb} ${timesOf(stops.length)}${length}.`];
-}
-
-/** Undefined if the page reached all running nodes all the time. */
-function tellContact({ stops, after }: Chronicle, excerpt: Excerpt): string | undefined {
-  const losses = stops.filter(isLostContact);
-  if (losses.length === 0) return undefined;
-  const absent = losses.filter(({ isInitial }) => isInitial).map(({ node }) => node);
-  const later = losses.filter(({ isInitial }) => !isInitial);
-  const sentences = [
-    absent.length > 0 && `The page did not reach ${listNodes(excerpt, absent, MAX_NAMED)} when it attached.`,
-    ...tellStops(later.filter(hasLasted), 'became unreachable', excerpt),
-    later.some(hasLasted) &&
-      after.hasHearing !== true &&
-      'The page can take several seconds to notice a silence, so it may have begun earlier.',
-    'An unreachable node may have kept running, and the page itself may have been offline.',
-  ];
-  return sentences.filter((sentence) => sentence !== false).join(' ');
-}
 
 /** A node that starts needs some time to connect, and its peers report only once a second. That is not a fault. */
 const MIN_DISCONNECTION_US = 2_000_000;
