@@ -31,7 +31,7 @@ export function* createReport(excerpt: Excerpt): Generator<string, Report, void>
   const chronicle = yield* readChronicle(excerpt);
   const episodes: ToldEpisode[] = [];
   const context = { ...excerpt, endIndex: excerpt.firstIndex + excerpt.events.length, isOngoing: false };
-  for (const episode of findEpisodes(chronicle, excerpt)) {
+  for (const episode of yield* findEpisodes(chronicle, excerpt)) {
     episodes.push({ ...episode, ...tellEpisode(episode, context) });
     yield '';
   }

@@ -26,7 +26,12 @@ it.each([
   [
     'only one of two writes succeeds',
     'kill 1; wait 10ms; x=1 on 1; y=2 on 5',
-    ['n1 is killed', 'y=2 is committed, and x=1 is sent'],
+    ['n1 is killed', 'x=1 is sent, and y=2 is committed'],
+  ],
+  [
+    'a write is sent between a timeout and its election',
+    'kill 5; wait 50ms; timeout 1; x=1 on 5',
+    ['n5 is killed', 'n1 times out; x=1 is sent; n1 takes over'],
   ],
   ['a write is sent under a load', 'load 2 every 50; wait 200ms; x=1', ['A steady load starts; x=1 is committed']],
 ])('the titles name each leader and each write when %s', (_, steps, titles) => {

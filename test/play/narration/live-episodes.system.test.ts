@@ -4,10 +4,9 @@ import { recordRun } from '../../../src/core/sim/simulator.ts';
 import type { TimelineEvent } from '../../../src/core/timeline/events/event.ts';
 import { excerptOf } from '../../../src/core/timeline/export/excerpt.ts';
 import type { Provenance } from '../../../src/core/timeline/export/provenance.ts';
-import { readChronicle } from '../../../src/play/narration/episodes/chronicle.ts';
-import { tellEpisode } from '../../../src/play/narration/episodes/episode-words.ts';
-import { findEpisodes } from '../../../src/play/narration/episodes/episodes.ts';
-import { LiveEpisodes, MAX_LIVE_EPISODES } from '../../../src/play/narration/episodes/live-episodes.ts';
+import { MAX_EPISODES } from '../../../src/play/narration/episodes/episodes.ts';
+import { LiveEpisodes } from '../../../src/play/narration/episodes/live-episodes.ts';
+import { createReport } from '../../../src/play/reports/report.ts';
 import type { Action, TimedAction } from '../../../src/core/run/action.ts';
 import { defaultRunConfig, type Run } from '../../../src/core/run/run.ts';
 import { Timeline } from '../../../src/core/timeline/timeline.ts';
@@ -54,13 +53,14 @@ function tellLive(live: LiveEpisodes) {
   return live.list().map((episode) => ({ firstIndex: episode.firstIndex, ...live.tell(episode, false) }));
 }
 
-/** The episodes of a report without a limit to their number. */
 function tellReported(timeline: Timeline, provenance = simulated) {
-  const excerpt = excerptOf(timeline, {}, { seed: 0, provenance });
-  const context = { ...excerpt, endIndex: timeline.length, isOngoing: false };
-  return findEpisodes(finish(readChronicle(excerpt)), excerpt, Infinity).map((episode) => ({
-    firstIndex: episode.firstIndex,
-    ...tellEpisode(episode, context),
+  const { episodes } = finish(createReport(excerptOf(timeline, {}, { seed: 0, provenance })));
+  return episodes.map(({ firstIndex, title, label, time, sentences }) => ({
+    firstIndex,
+    title,
+    label,
+    time,
+    sentences,
   }));
 }
 
@@ -138,15 +138,15 @@ describe('Live episodes', () => {
   });
 
   it('keep their numbers beyond the limit, and read only new events however many there are', () => {
-    const count = MAX_LIVE_EPISODES + 10;
+    const count = MAX_EPISODES + 10;
     const actions = Array.from({ length: count }, (_, place) =>
       at(500 + 6 * place, { type: place % 2 === 0 ? 'pause' : 'resume', node: 'n1' }),
     );
     const events = recordRun(runOf(actions, 7_500));
     const timeline = new Timeline(defaultRunConfig);
     const live = follow(timeline, events.slice(0, -50), 200);
-    expect(live.list()).toHaveLength(MAX_LIVE_EPISODES + 1);
-    expect(live.firstNumber + MAX_LIVE_EPISODES).toBe(count + 1);
+    expect(live.list()).toHaveLength(MAX_EPISODES);
+    expect(live.firstNumber + MAX_EPISODES - 1).toBe(count + 1);
     const { revision } = live;
     const slice = vi.spyOn(timeline, 'slice');
     timeline.append(events.slice(-50));

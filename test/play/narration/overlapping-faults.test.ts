@@ -34,7 +34,7 @@ describe('A run whose faults overlap', () => {
   });
 
   it.each([
-    ['an accented key', 1, 'n5 is cut off, and an election begins; größe=1 is sent'],
+    ['an accented key', 1, 'n5 is cut off; größe=1 is sent; an election begins'],
     ['a killed follower', 2, 'n1 is killed, and n3 wins an election'],
     ['two actions', 7, 'n2 returns and the network is repaired: n4 takes over'],
   ])('has a plain title for %s', (_, place, title) => {

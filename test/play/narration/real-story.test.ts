@@ -63,23 +63,16 @@ it('gives each change of members a title, although no action shows it', () => {
   ]);
 });
 
-it.each([
-  ['demote 3; wait 300ms; pause 3', 'Blue phone (n3) becomes a learner; Blue phone (n3) is paused'],
-  ['demote 3; wait 300ms; snapshot 2', 'Blue phone (n3) becomes a learner; take a snapshot on n2'],
-  ['snapshot 2; wait 300ms; demote 3', 'Take a snapshot on n2; Blue phone (n3) becomes a learner'],
-])('keeps the order of “%s” in the title of merged episodes', (steps, title) => {
-  // A long report merges neighbours, from its start on.
-  const all = `snapshot 1; wait 50ms; ${steps}; wait 50ms${'; snapshot 1; wait 10ms'.repeat(14)}`;
-  const titles = listTitles(all, (action) =>
+it('tells a change of members and the actions around it apart, however many episodes there are', () => {
+  const steps = `snapshot 2; wait 300ms; demote 3; wait 300ms; pause 3${'; wait 10ms; snapshot 1'.repeat(16)}`;
+  const titles = listTitles(steps, (action) =>
     action.type === 'change-membership' ? undefined : { type: 'action', action },
   );
-  expect(titles).toContain(title);
-});
-
-it('names an election before a later change of members', () => {
-  const transfers = 'transfer 2; wait 200ms; transfer 1; wait 200ms; ';
-  const titles = listTitles(`${transfers}demote 3; wait 200ms; ${transfers.repeat(7)}wait 1ms`, () => undefined);
-  expect(titles).toContain('lectern (n1) takes over; Blue phone (n3) becomes a learner');
+  expect(titles.slice(1, 4)).toEqual([
+    'Take a snapshot on n2',
+    'Blue phone (n3) becomes a learner',
+    'Blue phone (n3) is paused',
+  ]);
 });
 
 it.each([

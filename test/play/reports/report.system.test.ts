@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { drawRun } from '../../../src/core/sim/fuzz/draw-run.ts';
 import { exportTimeline } from '../../../src/play/reports/formats.ts';
-import { MAX_EPISODES } from '../../../src/play/narration/episodes/episodes.ts';
 import { MAX_MARKDOWN_LENGTH } from '../../../src/play/reports/markdown.ts';
 import { findWriteFates } from '../../../src/play/narration/episodes/write-fates.ts';
 import type { TimelineEvent } from '../../../src/core/timeline/events/event.ts';
@@ -14,10 +13,9 @@ const seeds = [1, 6, 7, 26];
 describe.each(seeds)('The report of the random run %i', (seed) => {
   const run = drawRun(seed);
 
-  it('tells every event in one of a few episodes, and makes no false claim', () => {
+  it('tells every event in one episode, and makes no false claim', () => {
     const { report, excerpt, timeline } = reportOn(run, { heartbeats: true });
     const { episodes, chronicle } = report;
-    expect(episodes.length).toBeLessThanOrEqual(MAX_EPISODES);
     expect(episodes.map(({ firstIndex }) => firstIndex)).toEqual([
       0,
       ...episodes.slice(0, -1).map((one) => one.endIndex),

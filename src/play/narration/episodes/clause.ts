@@ -29,3 +29,26 @@ export function joinClauses(
 export function formatTitle({ text, isVerbatim }: Clause): string {
   return isVerbatim ? text : capitalize(text);
 }
+
+/** A clause with the moment of what it names. */
+export interface TimedClause {
+  readonly clause: Clause;
+  readonly atUs: number;
+  /** How it goes on if it comes directly after that other clause: `, and n2 takes over`. */
+  readonly sequel?: { readonly after: TimedClause; readonly text: string };
+}
+
+/** Joins clauses in the order of their moments. Those of one moment keep their order. */
+export function joinInOrder(all: readonly TimedClause[]): Clause | undefined {
+  const sorted = [...all].sort((one, other) => one.atUs - other.atUs);
+  const texts = sorted.map(({ clause, sequel }, place) => {
+    if (place === 0) return clause.text;
+    return sequel !== undefined && sequel.after === sorted[place - 1] ? sequel.text : `; ${clause.text}`;
+  });
+  return sorted[0] && { text: texts.join(''), isVerbatim: sorted[0].clause.isVerbatim };
+}
+
+/** Two clauses that read as one if nothing happened between them. */
+export function linkClauses(first: TimedClause, link: string, second: TimedClause): readonly TimedClause[] {
+  return [first, { ...second, sequel: { after: first, text: link + second.clause.text } }];
+}

@@ -1,8 +1,18 @@
-import { listFacts } from '../facts/fact.ts';
+import { timeOf } from '../../../core/timeline/events/event.ts';
+import { type Fact, listFacts } from '../facts/fact.ts';
 import { nameNode } from '../names/report-names.ts';
 import type { Source } from '../words/wording.ts';
 import { nameAsCommands, nameAsStatement } from './action-list-titles.ts';
-import { type Clause, formatTitle, joinClauses, plainClause } from './clause.ts';
+import {
+  type Clause,
+  formatTitle,
+  joinClauses,
+  joinInOrder,
+  linkClauses,
+  namedClause,
+  plainClause,
+  type TimedClause,
+} from './clause.ts';
 import { nameConnectionChanges } from './connection-words.ts';
 import { listContactChanges, nameUnreachable, omitContactChanges } from './contact-titles.ts';
 import type { Episode } from './episodes.ts';
@@ -12,8 +22,8 @@ import { ownsElection } from './own-results.ts';
 import { nameEarlierWrites, nameRequests, nameRivalWrites } from './request-titles.ts';
 
 /**
- * A title has the form `CHANGE; CONNECTIONS; REQUESTS; VIOLATION`, without the parts that are empty. Each subject has its own part,
- * so that none can displace another. CHANGE follows one of these templates:
+ * A title names the CHANGE, the CONNECTIONS and the REQUESTS of an episode in the order in which they happened, and then a violation.
+ * Each subject has its own clauses, so that none can displace another. CHANGE follows one of these templates:
  *
  *     RESULT                   n2 takes over
  *     STATEMENT                n1 is killed
@@ -22,8 +32,8 @@ import { nameEarlierWrites, nameRequests, nameRivalWrites } from './request-titl
  *     COMMANDS: RESULT         Transfer leadership from n1 to n2: n2 takes over
  *     COMMANDS; RESULT         The same, if the result can have another cause
  *
- * COMMANDS can also stand alone. In a real cluster, a change of members or a lost contact is a further clause: see
- * {@link nameRealChange}.
+ * COMMANDS can also stand alone. What happened before the RESULT stands before it: `n1 is killed; x=1 is sent; n2 takes over`. In a
+ * real cluster, a change of members or a lost contact is a further clause: see {@link nameRealChange}.
  *
  * The next action can end an episode at any moment, also in the middle of an election or a write. So a title says only what has
  * happened in its own events, and never that something has failed to happen. The episode in which the result arrives names it,
@@ -33,40 +43,73 @@ export function titleOf(episode: Episode, source: Source): string {
   const change = source.provenance.origin === 'real' ? nameRealChange(episode, source) : nameChange(episode, source);
   // An action already names a fault.
   const connections = episode.actions.length === 0 ? nameConnectionChanges(episode.connections) : undefined;
-  const requests = (change === undefined ? nameRivalWrites(episode) : undefined) ?? nameRequests(episode);
-  const joined = joinClauses('; ', change, connections, requests);
-  const events = joined.text === '' ? undefined : joined;
+  const rivals = change.length === 0 ? nameRivalWrites(episode) : undefined;
+  const events = joinInOrder([
+    ...change,
+    ...at(episode.connections[0]?.atUs ?? episode.startedUs, connections),
+    ...(rivals === undefined ? nameRequests(episode) : at(episode.settledUs, rivals)),
+  ]);
   if (episode.violations.length > 0) return formatTitle(joinClauses('; ', events, plainClause('safety is violated')));
   return formatTitle(events ?? nameUneventful(episode, source));
 }
 
-/** Names the actions and their result, or a change of the leadership that no action has caused. */
-function nameChange(episode: Episode, source: Source): Clause | undefined {
-  if (episode.actions.length > 0) return nameActionsAndResult(episode, source);
-  const result = nameWinners(episode, source) ?? nameOutage(episode);
-  if (result !== undefined || episode.cause !== 'election') return result;
-  return nameElectionStart(episode, source) ?? plainClause('an election begins');
+function at(atUs: number, clause: Clause | undefined): readonly TimedClause[] {
+  return clause === undefined ? [] : [{ clause, atUs }];
 }
 
-function nameActionsAndResult(episode: Episode, source: Source): Clause {
-  const winners = nameWinners(episode, source);
+/** The moment of the first fact of these types, or else the start of the episode. */
+function findFirstUs({ facts, startedUs }: Episode, ...types: readonly Fact['type'][]): number {
+  const first = facts.find(({ type }) => types.includes(type));
+  return first === undefined ? startedUs : timeOf(first);
+}
+
+function nameWinnersAt(episode: Episode, source: Source): TimedClause | undefined {
+  return at(findFirstUs(episode, 'election'), nameWinners(episode, source))[0];
+}
+
+function nameOutageAt(episode: Episode): TimedClause | undefined {
+  const isElecting = episode.after.leadership.state !== 'no-quorum';
+  return at(isElecting ? findFirstUs(episode, 'campaign') : episode.startedUs, nameOutage(episode))[0];
+}
+
+/** Names the actions and their result, or a change of the leadership that no action has caused. */
+function nameChange(episode: Episode, source: Source): readonly TimedClause[] {
+  if (episode.actions.length > 0) return nameActionsAndResult(episode, source);
+  const result = nameWinnersAt(episode, source) ?? nameOutageAt(episode);
+  if (result !== undefined) return [result];
+  if (episode.cause !== 'election') return [];
+  return at(episode.startedUs, nameElectionStart(episode, source) ?? plainClause('an election begins'));
+}
+
+function nameActionsAndResult(episode: Episode, source: Source): readonly TimedClause[] {
+  const winners = nameWinnersAt(episode, source);
   // Only the most important result is named.
-  const result = winners ?? nameOutage(episode) ?? nameEarlierWrites(episode) ?? nameStepDown(episode);
+  const result =
+    winners ??
+    nameOutageAt(episode) ??
+    at(findFirstUs(episode, 'overwrite', 'late-commit'), nameEarlierWrites(episode))[0] ??
+    at(findFirstUs(episode, 'step-down'), nameStepDown(episode))[0];
+  // The page can learn of a real action after its result, so the actions count from the start of their episode.
+  const atUs = Math.min(episode.startedUs, result?.atUs ?? Infinity);
   const statement = nameAsStatement(episode.actions, source);
   if (statement === undefined) {
-    const separator = isCausedByCommands(episode, winners) ? ': ' : '; ';
-    return joinClauses(separator, nameAsCommands(episode.actions, source), result);
+    const commands = { clause: nameAsCommands(episode.actions, source), atUs };
+    if (result === undefined) return [commands];
+    return linkClauses(commands, isCausedByCommands(episode, winners?.clause) ? ': ' : '; ', result);
   }
+  const cause = { clause: statement, atUs };
   if (winners !== undefined && isWonByTimeout(episode)) {
     // A page starts its first election with a timeout, which is no action of the person.
-    if (episode.cause === 'start') return winners;
+    if (episode.cause === 'start') return [winners];
     const [election, ...later] = listFacts(episode.facts, 'election');
     if (election !== undefined && later.length === 0) {
-      return joinClauses(' and ', statement, plainClause(nameWin(episode, election.leader, source)));
+      const text = ` and ${nameWin(episode, election.leader, source)}`;
+      return [cause, { ...winners, sequel: { after: cause, text } }];
     }
   }
-  if (result !== undefined) return joinClauses(', and ', statement, result);
-  return hasCaughtUp(episode) ? joinClauses(' and ', statement, plainClause('catches up')) : statement;
+  if (result !== undefined) return linkClauses(cause, ', and ', result);
+  const caughtUp = nameCatchUp(episode, source);
+  return caughtUp === undefined ? [cause] : [cause, { ...caughtUp, sequel: { after: cause, text: ' and catches up' } }];
 }
 
 /** A node that the page has lost can be the cause instead, and an election can have begun before the commands. */
@@ -82,34 +125,39 @@ function isWonByTimeout({ actions, facts }: Episode): boolean {
   return action?.type === 'time-out-now' && action.node === listFacts(facts, 'election')[0]?.leader;
 }
 
-/** Returns true if the only action is on a node that then catches up. */
-function hasCaughtUp({ actions, facts }: Episode): boolean {
+/** Undefined unless the only action is on a node that then catches up. */
+function nameCatchUp({ actions, facts }: Episode, source: Source): TimedClause | undefined {
   const action = actions.length === 1 ? actions[0]?.action : undefined;
-  if (action === undefined || action.type === 'start-node' || !('node' in action)) return false;
-  return listFacts(facts, 'catch-up').some(({ node }) => node === action.node);
+  if (action === undefined || action.type === 'start-node' || !('node' in action)) return undefined;
+  const fact = listFacts(facts, 'catch-up').find(({ node }) => node === action.node);
+  return fact && { clause: namedClause(`${nameNode(source, action.node)} catches up`), atUs: timeOf(fact) };
 }
 
 /** In a real cluster, new members and new leaders matter more than the page's own contact with the nodes. */
-function nameRealChange(episode: Episode, source: Source): Clause | undefined {
+function nameRealChange(episode: Episode, source: Source): readonly TimedClause[] {
   const members = nameMemberChange(episode.facts, source);
   if (members !== undefined) return addOtherChange(members, episode, source);
   const contacts = listContactChanges(episode.actions);
-  const winners = nameWinners(episode, source);
+  const winners = nameWinnersAt(episode, source);
   if (contacts.length === 0 || winners === undefined) return nameChange(episode, source);
-  return joinClauses('; ', nameUnreachable(contacts, source), winners);
+  // The page needs some time to notice that a node is silent.
+  return [...at(Math.min(episode.startedUs, winners.atUs), nameUnreachable(contacts, source)), winners];
 }
 
-/** Names a change of members together with the actions or elections of its episode, in the order in which they began. */
-function addOtherChange(members: Clause, episode: Episode, source: Source): Clause {
+/** Names a change of members together with the actions or elections of its episode. */
+function addOtherChange(clause: Clause, episode: Episode, source: Source): readonly TimedClause[] {
+  const [first] = listMemberChanges(episode.facts);
+  const members = { clause, atUs: first === undefined ? episode.startedUs : timeOf(first) };
   // The start of a new node is a part of the change of members.
   const actions = omitContactChanges(episode.actions).filter(({ action }) => action.type !== 'start-node');
-  const other = nameChange({ ...episode, actions }, source);
-  // A long report merges episodes, so the members can have changed long before or after the other events.
-  const otherIndex = (actions[0] ?? listFacts(episode.facts, 'election')[0])?.index ?? Infinity;
-  const membersIndex = listMemberChanges(episode.facts)[0]?.index ?? 0;
-  if (otherIndex < membersIndex) return joinClauses('; ', other, members);
-  if (actions.length > 0) return joinClauses('; ', members, other);
-  return joinClauses(', and ', members, nameWinners(episode, source));
+  const [action] = actions;
+  if (action !== undefined) {
+    const other = nameChange({ ...episode, actions }, source);
+    if (action.index < (first?.index ?? 0)) return [...other, members];
+    return [{ clause, atUs: Math.min(members.atUs, other[0]?.atUs ?? Infinity) }, ...other];
+  }
+  const winners = nameWinnersAt(episode, source);
+  return winners === undefined ? [members] : linkClauses(members, ', and ', winners);
 }
 
 /** The title of an episode in which all parts are empty. */

@@ -44,38 +44,84 @@ export interface Episode {
   readonly hasBlindSpot: boolean;
 }
 
-/** The most episodes of a report. Beyond it, neighbours are told together. */
-export const MAX_EPISODES = 16;
+/** The most episodes that _Timeline_ and a report list. The last ones stay, and keep their numbers. */
+export const MAX_EPISODES = 1_000;
 /** With more episodes than this, requests that follow each other are told together. The last one keeps its own sentences. */
-export const MAX_SINGLE_EPISODES = 8;
+const MAX_SINGLE_EPISODES = 8;
 
 /** The start of the next episode, or the end of the events. */
 export type EpisodeEnd = Pick<Cut, 'index' | 'fromUs' | 'before'>;
 
-/** Neighbours that are told together. */
-interface Group {
-  readonly first: Cut;
-  readonly last: Cut;
-  readonly events: number;
-  /** How much there is to tell. The neighbours with the least are merged first. */
-  readonly weight: number;
+/** The episodes that have ended. _Timeline_ and the reports both collect them here, so they have the same numbers. */
+export class FinishedEpisodes {
+  readonly all: Episode[] = [];
+  #added: number;
+
+  /** `earlier` counts the episodes of the run that end before the first one here. */
+  constructor(earlier = 0) {
+    this.#added = earlier;
+  }
+
+  /** How many were added, before any were joined. */
+  get added(): number {
+    return this.#added;
+  }
+
+  add(finished: Episode): void {
+    const { all } = this;
+    this.#added += 1;
+    // From here on requests that follow each other are told together, the earlier ones too.
+    const waiting = this.#added === MAX_SINGLE_EPISODES ? [...all.splice(0), finished] : [finished];
+    for (const episode of waiting) {
+      const last = all.at(-1);
+      const joins = this.#added >= MAX_SINGLE_EPISODES && last?.isCalm === true && episode.isCalm;
+      if (joins) all[all.length - 1] = joinEpisodes(last, episode);
+      else all.push(episode);
+    }
+  }
 }
 
-export function findEpisodes(chronicle: Chronicle, excerpt: Excerpt, most = MAX_EPISODES): readonly Episode[] {
-  const groups = groupCuts(chronicle.cuts, most);
-  const end = { index: excerpt.firstIndex + excerpt.events.length, fromUs: excerpt.toUs, before: chronicle.after };
-  return groups.map((group, place) => episodeOf(chronicle, group, groups[place + 1]?.first ?? end, excerpt.violations));
+/** All episodes of an excerpt, however many. It yields after each cut, so that the page can draw. */
+export function* findEpisodes(
+  chronicle: Chronicle,
+  excerpt: Excerpt,
+  finished = new FinishedEpisodes(),
+): Generator<string, readonly Episode[], void> {
+  const { cuts, after } = chronicle;
+  const end = { index: excerpt.firstIndex + excerpt.events.length, fromUs: excerpt.toUs, before: after };
+  const requests = divideRequests(chronicle);
+  for (const [place, cut] of cuts.entries()) {
+    const next = cuts[place + 1];
+    const own = { ...chronicle, requests: requests[place] ?? [] };
+    const episode = episodeOf(own, cut, next ?? end, excerpt.violations);
+    if (next === undefined) return [...finished.all, episode];
+    finished.add(episode);
+    yield '';
+  }
+  return finished.all;
+}
+
+/** The requests that begin or end after each cut. A long run has too many to search them all for each cut. */
+function divideRequests({ cuts, requests }: Chronicle): readonly NotedRequest[][] {
+  const divided = cuts.map((): NotedRequest[] => []);
+  const placeOf = ({ index }: Noted): number => firstWhere(cuts.length, (at) => (cuts[at]?.index ?? 0) > index) - 1;
+  for (const request of requests) {
+    const [first, last] = [placeOf(request.start), placeOf(request.end ?? request.start)];
+    divided[first]?.push(request);
+    if (last !== first) divided[last]?.push(request);
+  }
+  return divided;
 }
 
 /** `forgotten` counts the requests that the chronicle no longer has. */
 export function episodeOf(
   chronicle: Chronicle,
-  { first, last, events, weight }: Group,
+  cut: Cut,
   next: EpisodeEnd,
   violations: readonly ViolationMark[],
   forgotten = noRequests,
 ): Episode {
-  const [firstIndex, endIndex] = [first.index, next.index];
+  const [firstIndex, endIndex] = [cut.index, next.index];
   const isInside = (noted: Noted | undefined): boolean =>
     noted !== undefined && noted.index >= firstIndex && noted.index < endIndex;
   const inside = <One extends Noted>(all: readonly One[]): readonly One[] => {
@@ -87,24 +133,22 @@ export function episodeOf(
   const requests = chronicle.requests.filter(({ start, end }) => isInside(start) || isInside(end));
   const counts = addCounts(countRequests(requests, firstIndex, endIndex), forgotten);
   return {
-    cause: first.cause,
-    silentNode: first.silentNode,
-    isCalm: weight === 0,
+    cause: cut.cause,
+    silentNode: cut.silentNode,
+    isCalm: cut.cause === 'request' && cut.connections === undefined && cut.outages === 0,
     firstIndex,
     endIndex,
-    fromUs: first.fromUs,
-    startedUs: first.startedUs,
-    settledUs: last.settledUs,
+    fromUs: cut.fromUs,
+    startedUs: cut.startedUs,
+    settledUs: cut.settledUs,
     untilUs: next.fromUs,
-    events,
-    before: first.before,
+    events: cut.events,
+    before: cut.before,
     after: next.before,
     actions: joinNoted(inside(chronicle.actions)).filter(
       (one) => !isSmallMove(one.action, one) && !isAside(one.action, one),
     ),
-    connections: chronicle.cuts
-      .filter(({ index }) => index >= firstIndex && index < endIndex)
-      .flatMap(({ connections = [] }) => connections),
+    connections: [...(cut.connections ?? [])],
     facts: dropCounted(inside(chronicle.facts), counts),
     violations: violations.filter(isInside),
     requests: requests.slice(0, MAX_NAMED_REQUESTS),
@@ -115,7 +159,7 @@ export function episodeOf(
 }
 
 /** Two calm neighbours as one. They share no request, because a request begins an episode only if none is pending. */
-export function joinEpisodes(one: Episode, next: Episode): Episode {
+function joinEpisodes(one: Episode, next: Episode): Episode {
   const counts = addCounts(one.counts, next.counts);
   return {
     ...next,
@@ -133,43 +177,4 @@ export function joinEpisodes(one: Episode, next: Episode): Episode {
 
 function dropCounted(facts: readonly Fact[], counts: RequestCounts): readonly Fact[] {
   return counts.all > MAX_NAMED_REQUESTS ? facts.filter((fact) => !isRoutine(fact)) : facts;
-}
-
-export function groupOf(cut: Cut): Group {
-  return { first: cut, last: cut, events: cut.events, weight: weigh(cut) };
-}
-
-/** The groups before a report limits their number. */
-function groupRequests(cuts: readonly Cut[]): readonly Group[] {
-  const groups = cuts.map(groupOf);
-  if (groups.length <= MAX_SINGLE_EPISODES) return groups;
-  return mergeWhere(groups, (one, next) => one.weight + next.weight === 0 && next !== groups.at(-1));
-}
-
-function groupCuts(cuts: readonly Cut[], most: number): readonly Group[] {
-  let groups = groupRequests(cuts);
-  if (groups.length > most) groups = mergeWhere(groups, (one, next) => one.weight + next.weight === 0);
-  for (let limit = 1; groups.length > most; limit = Math.ceil(limit * 1.25)) {
-    let excess = groups.length - most;
-    groups = mergeWhere(groups, (one, next) => one.weight + next.weight <= limit && (excess -= 1) >= 0);
-  }
-  return groups;
-}
-
-/** Requests to a calm cluster weigh nothing, and an outage weighs most. */
-function weigh({ cause, outages, connections }: Cut): number {
-  return (cause === 'request' && connections === undefined ? 0 : 1) + 2 * outages;
-}
-
-function mergeWhere(groups: readonly Group[], merges: (one: Group, next: Group) => boolean): readonly Group[] {
-  const merged: Group[] = [];
-  for (const next of groups) {
-    const one = merged.at(-1);
-    if (one === undefined || !merges(one, next)) merged.push(next);
-    else {
-      const [events, weight] = [one.events + next.events, one.weight + next.weight];
-      merged[merged.length - 1] = { first: one.first, last: next.last, events, weight };
-    }
-  }
-  return merged;
 }

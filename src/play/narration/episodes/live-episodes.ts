@@ -8,21 +8,19 @@ import type { Provenance } from '../../../core/timeline/export/provenance.ts';
 import { ChronicleWriter } from './chronicle.ts';
 import type { Cut } from './cut.ts';
 import { type EpisodeWords, tellEpisode } from './episode-words.ts';
-import { type Episode, episodeOf, type EpisodeEnd, groupOf, joinEpisodes, MAX_SINGLE_EPISODES } from './episodes.ts';
+import { type Episode, episodeOf, type EpisodeEnd, FinishedEpisodes, MAX_EPISODES } from './episodes.ts';
 import { addCounts, countRequests, MAX_NAMED_REQUESTS, noRequests, type RequestCounts } from './request-counts.ts';
 import { LazyRow, ViewFinder } from './view-finder.ts';
 import type { Fact } from '../facts/fact.ts';
 import { canShowFact } from '../facts/fact-reader.ts';
 
-/** The most finished episodes that are kept. Later ones keep their numbers when the oldest are dropped. */
-export const MAX_LIVE_EPISODES = 1_000;
 /** How many events are read between two questions for more time. */
 const SLICE_EVENTS = 256;
 /** After this many new facts, those of dropped events are removed. */
 const SWEEP_FACTS = 10_000;
 
 /**
- * The episodes of a timeline while it grows. They are those of its report, but a report also merges neighbours until few are left.
+ * The episodes of a timeline while it grows. Its report has the same.
  *
  * The cost of an event does not depend on the length of the run. Each event is read once. When an episode ends, the chronicle
  * keeps only its facts and what is still open. The answered requests of the last episode are counted and forgotten, because a
@@ -97,9 +95,9 @@ export class LiveEpisodes {
   list(): readonly Episode[] {
     const { finished, writer, index } = this.#reading;
     const cut = writer.chronicle.cuts.at(-1);
-    if (cut === undefined || cut.index === index) return [...finished];
+    if (cut === undefined || cut.index === index) return [...finished.all];
     const before = this.#reading.archived?.view ?? this.#views.findBefore(index);
-    return [...finished, this.#episodeOf(cut, { index, fromUs: before.atUs, before })];
+    return [...finished.all, this.#episodeOf(cut, { index, fromUs: before.atUs, before })];
   }
 
   /** They are not part of the episodes, because the checks can find them later. */
@@ -138,8 +136,7 @@ export class LiveEpisodes {
       firstIndex,
       index: firstIndex,
       writer,
-      finished: [],
-      finishedCuts: 0,
+      finished: new FinishedEpisodes(),
       firstNumber: 1,
       forgotten: noRequests,
       archived: isArchived ? { batches: archive.read(), events: [], endIndex: first, view: before } : undefined,
@@ -188,34 +185,26 @@ export class LiveEpisodes {
   #correctFinished(): void {
     const { finished, writer } = this.#reading;
     const { corrected } = writer;
-    for (const [place, episode] of finished.entries()) {
+    for (const [place, episode] of finished.all.entries()) {
       if (episode.outages.length === 0 || !episode.facts.some((fact) => corrected.has(fact))) continue;
       const facts = episode.facts.flatMap((fact) => (corrected.has(fact) ? (corrected.get(fact) ?? []) : fact));
-      finished[place] = { ...episode, facts };
+      finished.all[place] = { ...episode, facts };
     }
   }
 
   #episodeOf(cut: Cut, end: EpisodeEnd): Episode {
     const { writer, forgotten } = this.#reading;
-    return episodeOf(writer.chronicle, groupOf(cut), end, [], forgotten);
+    return episodeOf(writer.chronicle, cut, end, [], forgotten);
   }
 
   #finish(cut: Cut, next: Cut): void {
     const reading = this.#reading;
     const { finished, writer } = reading;
-    const waiting = [withoutTraffic(this.#episodeOf(cut, next))];
+    finished.add(withoutTraffic(this.#episodeOf(cut, next)));
     writer.forgetBefore(next.index);
     reading.forgotten = noRequests;
-    reading.finishedCuts += 1;
-    // From here on requests that follow each other are told together, the earlier ones too.
-    if (reading.finishedCuts === MAX_SINGLE_EPISODES) waiting.unshift(...finished.splice(0));
-    for (const episode of waiting) {
-      const last = finished.at(-1);
-      const joins = reading.finishedCuts >= MAX_SINGLE_EPISODES && last?.isCalm === true && episode.isCalm;
-      if (joins) finished[finished.length - 1] = joinEpisodes(last, episode);
-      else finished.push(episode);
-    }
-    reading.firstNumber += finished.splice(0, Math.max(0, finished.length - MAX_LIVE_EPISODES)).length;
+    // The episode that has just begun counts too.
+    reading.firstNumber += finished.all.splice(0, Math.max(0, finished.all.length + 1 - MAX_EPISODES)).length;
   }
 
   #forgetFacts(): void {
@@ -241,8 +230,7 @@ interface Reading {
   /** The next event to read. */
   index: number;
   readonly writer: ChronicleWriter;
-  readonly finished: Episode[];
-  finishedCuts: number;
+  readonly finished: FinishedEpisodes;
   firstNumber: number;
   /** The requests of the last episode that are no longer in the chronicle. */
   forgotten: RequestCounts;

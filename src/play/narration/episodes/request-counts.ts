@@ -10,6 +10,8 @@ export interface RequestGroup {
   readonly reads: number;
   /** The earliest few. */
   readonly first: readonly NotedRequest[];
+  /** When the last of them succeeded, or was sent. */
+  readonly lastUs: number;
 }
 
 /** What became of the requests of an episode by its end. */
@@ -42,8 +44,11 @@ export function countRequests(requests: readonly NotedRequest[], firstIndex: num
     succeeded: succeeded.length,
     unknown: ended.filter(({ outcome }) => outcome?.type === 'unknown').length,
     slowestUs: succeeded.reduce((most, one) => Math.max(most, lengthOf(one, 0)), 0),
-    done: createGroup(succeeded),
-    sent: createGroup(requests.filter((one) => one.start.index >= firstIndex && !successes.has(one))),
+    done: createGroup(succeeded, 'end'),
+    sent: createGroup(
+      requests.filter((one) => one.start.index >= firstIndex && !successes.has(one)),
+      'start',
+    ),
   };
 }
 
@@ -62,12 +67,18 @@ export function addCounts(one: RequestCounts, other: RequestCounts): RequestCoun
 
 export function joinGroups(one: RequestGroup, other: RequestGroup): RequestGroup {
   const first = [...one.first, ...other.first].sort((left, right) => left.start.index - right.start.index);
-  return { all: one.all + other.all, reads: one.reads + other.reads, first: first.slice(0, MAX_NAMED_REQUESTS) };
+  return {
+    all: one.all + other.all,
+    reads: one.reads + other.reads,
+    first: first.slice(0, MAX_NAMED_REQUESTS),
+    lastUs: Math.max(one.lastUs, other.lastUs),
+  };
 }
 
-function createGroup(requests: readonly NotedRequest[]): RequestGroup {
+function createGroup(requests: readonly NotedRequest[], moment: 'start' | 'end'): RequestGroup {
   const own = requests.filter(({ isLoad }) => !isLoad);
-  return { all: own.length, reads: countReads(own), first: own.slice(0, MAX_NAMED_REQUESTS) };
+  const lastUs = own.reduce((latestUs, one) => Math.max(latestUs, one[moment]?.atUs ?? 0), 0);
+  return { all: own.length, reads: countReads(own), first: own.slice(0, MAX_NAMED_REQUESTS), lastUs };
 }
 
 function countReads(requests: readonly NotedRequest[]): number {

@@ -2,24 +2,25 @@ import { listed, pluralize } from '../../../core/base/text.ts';
 import { type Fact, type FactOf, listFacts } from '../facts/fact.ts';
 import { nameRequest } from '../names/report-names.ts';
 import type { NotedRequest } from './chronicle.ts';
-import { type Clause, namedClause, plainClause } from './clause.ts';
+import { type Clause, linkClauses, namedClause, plainClause, type TimedClause } from './clause.ts';
 import type { Episode } from './episodes.ts';
 import { isReunion } from './own-results.ts';
 import { joinGroups, MAX_NAMED_REQUESTS, type RequestGroup } from './request-counts.ts';
 
 /** `x=1 is committed, and y=2 is sent`. A request that outlasts its episode is named again where it succeeds. */
-export function nameRequests({ counts: { done, sent }, facts }: Episode): Clause | undefined {
+export function nameRequests({ counts: { done, sent }, facts }: Episode): readonly TimedClause[] {
   const areFew = done.all + sent.all <= MAX_NAMED_REQUESTS;
-  const name = (group: RequestGroup, verb: string): readonly string[] => {
+  const name = (group: RequestGroup, verb: string): readonly TimedClause[] => {
     if (group.all === 0) return [];
-    if (group.all === 1) return [`${listRequests(group.first)} is ${verb}`];
-    return [`${areFew ? listRequests(group.first) : nameCount(group)} are ${verb}`];
+    const names = areFew || group.all === 1 ? listRequests(group.first) : nameCount(group);
+    return [{ clause: namedClause(`${names} ${group.all === 1 ? 'is' : 'are'} ${verb}`), atUs: group.lastUs }];
   };
   const clauses = [
     ...name({ ...done, first: sortByLog(done.first, facts) }, done.reads > 0 ? 'answered' : 'committed'),
     ...name(sent, 'sent'),
-  ];
-  return clauses.length === 0 ? undefined : namedClause(clauses.join(', and '));
+  ].sort((one, other) => one.atUs - other.atUs);
+  const [first, second] = clauses;
+  return first === undefined || second === undefined ? clauses : linkClauses(first, ', and ', second);
 }
 
 /** Undefined unless an old and a new leader have appended all requests of the episode between them. */

@@ -1,16 +1,10 @@
-import { excerptOf } from '../../../../src/core/timeline/export/excerpt.ts';
-import { readChronicle } from '../../../../src/play/narration/episodes/chronicle.ts';
-import { findEpisodes } from '../../../../src/play/narration/episodes/episodes.ts';
 import { LiveEpisodes } from '../../../../src/play/narration/episodes/live-episodes.ts';
-import { finish } from '../../../support/reported.ts';
 import { findFalsePhrases } from './caption-claims.ts';
 import type { Reading } from './check-facts.ts';
 import { livesOf } from './request-lives.ts';
 import { DONE, listDone, listSent, listWins, type Stretch, timeClaims, titleClaims } from './title-claims.ts';
 
 const provenance = { origin: 'simulator' } as const;
-/** With this limit, a short run has merged episodes, as the report of a long run has. */
-const MERGED_EPISODES = 2;
 
 /** Compares the title and the time of each episode with its steps. */
 export function findFalseTitles(
@@ -20,14 +14,12 @@ export function findFalseTitles(
 ): readonly string[] {
   const live = new LiveEpisodes(timeline, provenance);
   live.advance(() => true);
-  const excerpt = excerptOf(timeline, {}, { seed: recording.run.seed, provenance });
-  const merged = findEpisodes(finish(readChronicle(excerpt)), excerpt, MERGED_EPISODES);
-  return [...live.list(), ...merged].flatMap((episode) => {
+  return live.list().flatMap((episode) => {
     const { firstIndex, endIndex } = episode;
     const steps = [...new Set(recording.stepOf.slice(firstIndex, endIndex))];
     if (steps.some(({ number }) => number >= recording.brokenStep)) return [];
     const stretch = { recording, steps, events: recording.events.slice(firstIndex, endIndex) };
-    if (!merged.includes(episode)) for (const kind of listInterrupted(stretch)) judged[kind] = (judged[kind] ?? 0) + 1;
+    for (const kind of listInterrupted(stretch)) judged[kind] = (judged[kind] ?? 0) + 1;
     const words = live.tell(episode, false);
     const title = distort(words.title);
     return [

@@ -29,7 +29,7 @@ const readings: Reading[] = [];
 it.each([
   ['an election that is cut short and called lost', /an election begins/, 'no node wins an election'],
   ['a missing leader', /, and n\d takes over/, ''],
-  ['a missing first leader of two', /n\d and then (n\d) are elected/, '$1 takes over'],
+  ['a write that is named after a later leader', /; (x=\d+ is (?:sent|committed)); (n\d takes over)/, '; $2; $1'],
   ['a missing commit', /; x=\d+ is committed$/, ''],
   ['a missing write', /; x=\d+ is sent$/, ''],
   ['a commit that is claimed too early', /is sent/, 'is committed'],

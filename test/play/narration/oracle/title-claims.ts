@@ -55,12 +55,14 @@ const listWinners = (stretch: Stretch): string =>
     .map(({ node }) => node.id)
     .join();
 
+const findWinUs = (stretch: Stretch): number => listWins(stretch)[0]?.step.atUs ?? NaN;
+
 const hasCampaign = ({ events }: Stretch): boolean =>
   events.some(({ event }) => event.type === 'became-candidate' || event.type === 'became-pre-candidate');
 
 /** Matches a text within one clause. */
 const NAMES = '((?:(?!, and )[^;:])+)';
-export const DONE = new RegExp(`(?:^|; )${NAMES} (?:is|are) (committed|answered)`);
+export const DONE = new RegExp(`(?:^|; |(?<= sent), and )${NAMES} (?:is|are) (committed|answered)`);
 
 const hasAction =
   (type: Action['type']) =>
@@ -122,13 +124,29 @@ export const titleClaims: readonly Claim<Stretch>[] = [
     },
   ],
   [
-    /(?:, and|:) (\S+=\S+) is (committed|overwritten)/,
+    /(?:(?<! sent), and|:) (\S+=\S+) is (committed|overwritten)/,
     ({ recording, steps }, name, fate) =>
       [...livesOf(recording).values()].some(
         ({ operation, applied }) =>
           nameRequest(operation) === name &&
           applied.some(({ step }) => steps.includes(step)) === (fate === 'committed'),
       ),
+  ],
+  [
+    /(?:is|are) (?:committed|answered).*(?:takes over|elected|wins)/,
+    (stretch) => listDone(stretch).every(({ end }) => (end?.step.atUs ?? 0) <= findWinUs(stretch)),
+  ],
+  [
+    /(?:takes over|elected|wins).* (?:is|are) (?:committed|answered)/,
+    (stretch) => listDone(stretch).some(({ end }) => (end?.step.atUs ?? 0) >= findWinUs(stretch)),
+  ],
+  [
+    /(?:is|are) sent.*(?:takes over|elected|wins)/,
+    (stretch) => listSent(stretch).every(({ step }) => step.atUs <= findWinUs(stretch)),
+  ],
+  [
+    /(?:takes over|elected|wins).* (?:is|are) sent/,
+    (stretch) => listSent(stretch).some(({ step }) => step.atUs >= findWinUs(stretch)),
   ],
   [/^The cluster runs/, (stretch) => listWins(stretch).length === 0],
   [
