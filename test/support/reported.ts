@@ -31,8 +31,8 @@ export function printReport({ title, about, caveat, facts, episodes }: Report): 
     ...(caveat === undefined ? [] : [caveat]),
     ...facts.map(({ subject, text }) => `${subject}: ${text}`),
     ...episodes.map(
-      (episode, place) =>
-        `${place + 1}. ${episode.title} [${episode.label}, ${episode.time}]\n${episode.sentences.map((one) => `   ${one}`).join('\n')}`,
+      (episode) =>
+        `${episode.number}. ${episode.title} [${episode.label}, ${episode.time}]\n${episode.sentences.map((one) => `   ${one}`).join('\n')}`,
     ),
     '',
   ].join('\n');

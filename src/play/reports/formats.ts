@@ -29,6 +29,7 @@ import {
 import { writeRaftTrace } from '../../core/timeline/export/raft-trace.ts';
 import { chooseRegisterKey } from '../../core/timeline/export/register-key.ts';
 import { writeHtmlReport } from './html.ts';
+import type { ReportExcerpt } from './report-episodes.ts';
 import { describeLongRun, writeMarkdownReport } from './markdown.ts';
 import type { ActorId } from '../../core/timeline/events/event.ts';
 import { summarizeMessage } from '../../core/timeline/describe/describe-message.ts';
@@ -202,7 +203,7 @@ export function formatOf(name: FormatName): ExportFormat {
   return exportFormats[name];
 }
 
-interface ExportRequest extends ExportContext {
+interface ExportRequest extends ExportContext, Pick<ReportExcerpt, 'kept'> {
   readonly format: FormatName;
   readonly filter?: ExportFilter;
   /** The result of `restoreOwnTimes`, from a caller that cannot wait for all its steps at once. */
@@ -246,7 +247,7 @@ export function* readForExport(
 
 /** Chooses the events of an export from the result of {@link readForExport}. The timeline may grow while the pieces are written. */
 export function prepareExport(timeline: Timeline, request: ExportRequest): PreparedExport {
-  const { format, filter = {}, withOwnTimes, ...context } = request;
+  const { format, filter = {}, withOwnTimes, kept, ...context } = request;
   const { kinds, heartbeats = false, isHistory = false, isState = false } = formatOf(format);
   const { toUs } = filter;
   const excerpt = excerptOf(
@@ -257,7 +258,7 @@ export function prepareExport(timeline: Timeline, request: ExportRequest): Prepa
     context,
     withOwnTimes,
   );
-  const chosen = chooseEvents(excerpt, format, filter.key);
+  const chosen = chooseEvents({ ...excerpt, kept }, format, filter.key);
   if ('error' in chosen) return chosen;
   // A state includes the effects of dropped events.
   if (isState) return { ...chosen, missingUntilUs: undefined };
@@ -269,7 +270,7 @@ export function prepareExport(timeline: Timeline, request: ExportRequest): Prepa
   };
 }
 
-function chooseEvents(excerpt: Excerpt, format: FormatName, wantedKey?: string): ChosenExport | Refusal {
+function chooseEvents(excerpt: ReportExcerpt, format: FormatName, wantedKey?: string): ChosenExport | Refusal {
   const { write, hasOneKey = false, isReport = false } = formatOf(format);
   if (formatOf(format).hasOneNode === true) return prepareNodeFile(excerpt, formatOf(format));
   if (!hasOneKey) {

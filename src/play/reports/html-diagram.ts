@@ -4,7 +4,7 @@ import { type NodeSpan, spanAt } from '../../core/timeline/view/outline.ts';
 import { hueOf } from '../../core/timeline/view/term-hues.ts';
 import type { Excerpt } from '../../core/timeline/export/excerpt.ts';
 import { lengthOf, type Stretch } from '../narration/episodes/stretches.ts';
-import { estimateWidth } from '../../core/base/estimate-width.ts';
+import { drawMarkers } from './episode-markers.ts';
 import type { Report } from './report.ts';
 import { laterOutages } from '../narration/episodes/outage-summary.ts';
 import { toSpaced } from '../../core/timeline/view/spacing.ts';
@@ -22,8 +22,6 @@ const STEPS = 1_000;
 
 /** The row of numbers is laid out for three widths, in pixels. The style sheet shows the widest that fits. */
 const markerWidths = { narrow: 290, middle: 560, wide: 880 } as const;
-const MARKER_SIZE = 24;
-const LABEL_FONT_PX = 14;
 
 /** Returns the place of a moment, in percent of the width. */
 type Scale = (atUs: number) => number;
@@ -67,7 +65,8 @@ export function drawDiagram(report: Report, excerpt: Excerpt): string {
     ...names.map((name, lane) => `<text class="name" x="-10" y="${middleOf(lane)}">${escapeHtml(name)}</text>`),
     ...drawAxis(excerpt, scale, height + AXIS_HEIGHT / 2 + 2),
   ];
-  const markers = Object.entries(markerWidths).map(([name, width]) => drawMarkers(report, scale, name, width));
+  const episodes = report.episodes.filter(({ untilUs }) => untilUs >= fromUs);
+  const markers = Object.entries(markerWidths).map(([name, width]) => drawMarkers(episodes, scale, name, width));
   const legend = [
     '<span><em class="leads"></em>leader</span><span><em></em>running, in the colour of its term</span>',
     stops.some(({ state }) => state === 'unreachable') ? '<span><em class="stop">?</em>unreachable</span>' : '',
@@ -155,41 +154,4 @@ function drawAxis(excerpt: Excerpt, scale: Scale, y: number): readonly string[] 
     if (findMoveNumber(spacing, atUs) === undefined) add(scale(atUs), `${atUs / 1_000_000} s`);
   }
   return ticks.map(({ x, text }) => `<text class="tick" x="${x}%" y="${y}">${text}</text>`);
-}
-
-/** The numbers of the episodes. One that would cover its neighbour moves aside, and a line leads to its moment. */
-function drawMarkers({ episodes }: Report, scale: Scale, name: string, width: number): string {
-  const labelled = episodes.map(({ label }) => MARKER_SIZE + 12 + estimateWidth(label, 'sans', LABEL_FONT_PX));
-  const hasLabels = labelled.reduce((sum, size) => sum + size, 0) <= width;
-  const rows = hasLabels ? 1 : Math.ceil((episodes.length * MARKER_SIZE) / width);
-  const sizes = hasLabels ? labelled : episodes.map(() => MARKER_SIZE / rows + (rows > 1 ? 2 : 0));
-  const wanted = episodes.map(({ fromUs }) => (scale(fromUs) * width) / 100);
-  const places = spread(wanted, sizes, width + MARKER_SIZE / 2);
-  const height = rows * MARKER_SIZE + 12;
-  const lines: string[] = [];
-  const discs = episodes.map(({ fromUs, label, title }, place) => {
-    const x = `${(((places[place] ?? 0) * 100) / width).toFixed(1)}%`;
-    const y = ((place % rows) + 0.5) * MARKER_SIZE;
-    lines.push(`<line class="pointer" x1="${x}" y1="${y + 10}" x2="${scale(fromUs)}%" y2="${height}"/>`);
-    const text = hasLabels ? `<text class="label" x="${x}" dx="16" y="${y}">${escapeHtml(label)}</text>` : '';
-    const number = `<circle cx="${x}" cy="${y}" r="11"/><text class="number" x="${x}" y="${y}">${place + 1}</text>`;
-    return `<g><title>${escapeHtml(title)}</title>${number}${text}</g>`;
-  });
-  return `<svg class="${name}" height="${height}" aria-hidden="true">${lines.join('')}${discs.join('')}</svg>`;
-}
-
-/** Moves places to the right until each has its size, and back to the left where they would end beyond the limit. */
-function spread(wanted: readonly number[], sizes: readonly number[], limit: number): readonly number[] {
-  let edge = 0;
-  const places = wanted.map((place, at) => {
-    const moved = Math.max(place, edge);
-    edge = moved + (sizes[at] ?? 0);
-    return moved;
-  });
-  edge = limit;
-  for (let at = places.length - 1; at >= 0; at -= 1) {
-    edge = Math.min(places[at] ?? 0, edge - (sizes[at] ?? 0));
-    places[at] = edge;
-  }
-  return places;
 }

@@ -25,7 +25,7 @@ figure line.pointer { stroke: var(--ink-soft); stroke-width: 1; }
 figure rect { fill: var(--hue, var(--ink-soft)); }
 figure rect.outage { fill: var(--broken); opacity: 0.14; }
 figure rect.cut { fill: var(--broken); }
-figure circle { fill: var(--ink); }
+figure ellipse { fill: var(--ink); }
 figure .number, figure .term { fill: var(--paper); font-size: 12px; font-weight: 600; }
 figure .number, figure .tick, text.stop { text-anchor: middle; }
 figure .name { font-weight: 600; text-anchor: end; }
@@ -41,7 +41,7 @@ article { display: grid; grid-template-columns: minmax(0, 1fr) auto; grid-templa
 article > :is(h2, p), summary { padding-left: 40px; overflow-wrap: anywhere; }
 h2 { position: relative; grid-area: 1 / 1; margin: 0 0 4px; font-size: 18px; line-height: 26px; }
 h2 small { margin-left: 6px; font-size: 14px; }
-h2 .number { position: absolute; left: 0; width: 26px; border-radius: 13px; background: var(--ink); color: var(--paper); font-size: 14px; text-align: center; }
+h2 .number { position: absolute; left: 0; min-width: 26px; padding-inline: 3px; border-radius: 13px; background: var(--ink); color: var(--paper); font-size: 14px; text-align: center; }
 article > p { grid-area: 2 / 1; margin: 0 0 4px; }
 details { grid-area: 3 / 1; font-size: 14px; line-height: 20px; }
 details[open] { grid-area: 4 / 1 / auto / -1; }

@@ -9,7 +9,8 @@ import { HiddenTexts } from '../../core/timeline/export/hidden-texts.ts';
 import { findFinalLogs, type LogRow } from './final-logs.ts';
 import { drawDiagram } from './html-diagram.ts';
 import { movesStyle, reportStyle } from './html-style.ts';
-import { createReport, type Report, type ToldEpisode } from './report.ts';
+import { createReport, type Report } from './report.ts';
+import type { ReportExcerpt, ToldEpisode } from './report-episodes.ts';
 import { embedTimeline } from './embedded-timeline.ts';
 
 /** A report with more events lists them as text, so that it opens quickly. */
@@ -22,7 +23,7 @@ const LOGS_LEGEND =
 
 /** The report as one HTML page, with the events of each episode folded below it. It contains no script and loads nothing. */
 export function* writeHtmlReport(
-  excerpt: Excerpt,
+  excerpt: ReportExcerpt,
   pieces: RowPieces,
   onRemark: (remark: string) => void,
 ): Generator<string, void, void> {
@@ -36,6 +37,7 @@ export function* writeHtmlReport(
     ) + openBody(columns)
   );
   yield writeHead(report, excerpt) + drawDiagram(report, excerpt) + writeMoves(report);
+  if (report.leftOut !== undefined) yield `<p>${escapeHtml(report.leftOut)}</p>\n`;
   const hasTables = episodes.reduce((sum, { events }) => sum + events, 0) <= MAX_TABLE_EVENTS;
   const tables = hasTables ? new EventTables(columns) : new EventLists();
   let opened = 0;
@@ -43,7 +45,7 @@ export function* writeHtmlReport(
   const advanceTo = (index: number): string => {
     let text = '';
     for (let next = episodes[opened]; next !== undefined && next.firstIndex <= index; next = episodes[opened]) {
-      text += closeEpisode() + openEpisode(next, opened + 1, excerpt);
+      text += closeEpisode() + openEpisode(next, excerpt);
       opened += 1;
     }
     return text;
@@ -59,11 +61,13 @@ export function* writeHtmlReport(
       if (!row.isExported) continue;
       const { index, event } = row;
       const time = (event.atUs / 1_000).toFixed(3);
+      piece += advanceTo(index);
+      // Its episode is left out.
+      if (index >= (episodes[opened - 1]?.endIndex ?? 0)) continue;
       piece +=
-        advanceTo(index) +
-        (tables instanceof EventTables
+        tables instanceof EventTables
           ? tables.add(index, time, event, row.before, row.after)
-          : tables.add(index, time, describeRow(row)));
+          : tables.add(index, time, describeRow(row));
       texts?.noteListed(row);
     }
     yield piece;
@@ -100,8 +104,8 @@ function writeMoves({ moves }: Report): string {
   return `<section class="moves"><h2>Moves by hand</h2>${[...lists, ...notes].join('\n')}</section>\n`;
 }
 
-function openEpisode(episode: ToldEpisode, number: number, excerpt: Excerpt): string {
-  const { title, time, sentences, events } = episode;
+function openEpisode(episode: ToldEpisode, excerpt: Excerpt): string {
+  const { number, title, time, sentences, events } = episode;
   const fold = events > 0 ? `<details><summary>${pluralize(events, 'event')}</summary>\n` : '';
   const story = sentences.length === 0 ? '' : `<p>${escapeHtml(sentences.join(' '))}</p>\n`;
   return `<article><h2><span class="number">${number}</span> ${escapeHtml(title)} <small>${time}</small></h2>

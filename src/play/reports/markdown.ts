@@ -3,7 +3,10 @@ import { writeRunComment } from '../../core/run-input/report-run.ts';
 import { describeRow, type Excerpt, type RowPieces } from '../../core/timeline/export/excerpt.ts';
 import type { Stretch } from '../narration/episodes/stretches.ts';
 import { findFinalLogs, type LogRow } from './final-logs.ts';
-import { createReport, type Report, type ToldEpisode } from './report.ts';
+import { chooseEpisodes } from './episode-markers.ts';
+import { type EpisodeText, findShare, fitEpisodes } from './markdown-room.ts';
+import { createReport, type Report } from './report.ts';
+import type { ReportExcerpt, ToldEpisode } from './report-episodes.ts';
 import { laterOutages } from '../narration/episodes/outage-summary.ts';
 import { nameNode } from '../narration/names/report-names.ts';
 import { toSpaced } from '../../core/timeline/view/spacing.ts';
@@ -14,43 +17,64 @@ import { describeMissingTimeline } from './embedded-timeline.ts';
 export const MAX_MARKDOWN_LENGTH = 65_536;
 /** A longer run would leave too little room for the events, so it comes on top of that limit. */
 const MAX_RUN_LENGTH = MAX_MARKDOWN_LENGTH / 2;
-/** The characters around the events of an episode, with the line that says how many are left out. */
-const FOLD_LENGTH = 250;
 /** The most bars of the diagram in one row. Of more, the longest are drawn. */
 const MAX_BARS = 12;
+const MAX_EPISODE_BARS = 24;
 
-/** The report as Markdown, with a Mermaid diagram. It lists as many events as fit into an issue on GitHub, and counts the others. */
-export function* writeMarkdownReport(excerpt: Excerpt, pieces: RowPieces): Generator<string, void, void> {
+/** The report as Markdown, with a Mermaid diagram. It has as much as fits into an issue on GitHub, and says what it leaves out. */
+export function* writeMarkdownReport(excerpt: ReportExcerpt, pieces: RowPieces): Generator<string, void, void> {
   const report = yield* createReport(excerpt);
   const { episodes } = report;
-  const head = writeHead(report, excerpt) + drawGantt(report, excerpt) + writeMoves(report);
-  const stories = episodes.map((episode, place) => writeEpisode(episode, place + 1, excerpt));
+  const leftOut = report.leftOut === undefined ? '' : `${report.leftOut}\n\n`;
+  const head = writeHead(report, excerpt) + drawGantt(report, excerpt) + writeMoves(report) + leftOut;
   const foot = ['---', ...report.notes.map(escapeMarkdown), describeMissingTimeline(excerpt) ?? [], LOGS_LEGEND]
     .flat()
     .join('\n\n');
   const comment = writeRunComment(excerpt);
   const counted = comment.length > MAX_RUN_LENGTH ? '' : comment;
-  const room = MAX_MARKDOWN_LENGTH - [head, ...stories, foot, counted].join('').length - FOLD_LENGTH * episodes.length;
-  // Until all lengths are known, each episode can have all the room.
+  const { texts, eventRoom, note } = fitEpisodes(
+    episodes.map((episode) => writeEpisode(episode, excerpt)),
+    MAX_MARKDOWN_LENGTH - `${head}${foot}\n${counted}`.length,
+  );
+  const lists = yield* listEvents(episodes, pieces, eventRoom ?? 0);
+  const folds = episodes.map((episode, at) => (eventRoom === undefined ? '' : foldEvents(episode, lists[at] ?? [])));
+  yield `${head}${note}${texts.map((text, at) => text + folds[at]).join('')}${foot}\n${comment}`;
+}
+
+/** The lines of the first events of each episode. They fit into that many characters, and only the longest lists are cut. */
+function* listEvents(
+  episodes: readonly ToldEpisode[],
+  pieces: RowPieces,
+  room: number,
+): Generator<string, readonly (readonly string[])[], void> {
   const lists = episodes.map(() => ({ lines: [] as string[], length: 0 }));
-  let place = 0;
+  const shareSoFar = (): number =>
+    Math.min(
+      room,
+      findShare(
+        lists.map(({ length }) => length),
+        room,
+      ),
+    );
+  // Each further list can only lower the share, so no line beyond it is needed.
+  let [place, share] = [0, room];
   for (const rows of pieces) {
     for (const row of rows) {
-      while (row.index >= (episodes[place]?.endIndex ?? Infinity)) place += 1;
+      while (row.index >= (episodes[place]?.endIndex ?? Infinity)) [place, share] = [place + 1, shareSoFar()];
       const list = lists[place];
-      if (!row.isExported || list === undefined || list.length > room) continue;
+      const isListed = row.isExported && row.index >= (episodes[place]?.firstIndex ?? Infinity);
+      if (!isListed || list === undefined || list.length > share) continue;
       const line = `${(row.event.atUs / 1_000).toFixed(3).padStart(10)} ms  ${withoutBreaks(describeRow(row).text)}\n`;
       list.lines.push(line);
       list.length += line.length;
     }
     yield '';
   }
-  const share = findShare(
-    lists.map(({ length }) => length),
-    room,
-  );
-  const folds = episodes.map((episode, at) => foldEvents(episode, lists[at]?.lines ?? [], share));
-  yield `${head}${stories.map((story, at) => story + folds[at]).join('')}${foot}\n${comment}`;
+  share = shareSoFar();
+  return lists.map(({ lines }) => {
+    let length = 0;
+    return lines.filter((line) => (length += line.length) <= share);
+  });
 }
 
 /** Returns a remark if the run can make the report too long for GitHub. */
@@ -62,21 +86,8 @@ export function describeLongRun(excerpt: Excerpt): string | undefined {
 const LOGS_LEGEND =
   'The logs are those at the end of each episode. The term of an entry is in brackets, and a bold entry is committed.';
 
-/** Returns the most characters for one list, so that all fit into the room and only the longest are cut. */
-function findShare(lengths: readonly number[], room: number): number {
-  let left = room;
-  for (const [place, length] of [...lengths].sort((one, other) => one - other).entries()) {
-    const share = left / (lengths.length - place);
-    if (length > share) return share;
-    left -= length;
-  }
-  return Infinity;
-}
-
-function foldEvents({ events }: ToldEpisode, lines: readonly string[], share: number): string {
+function foldEvents({ events }: ToldEpisode, kept: readonly string[]): string {
   if (events === 0) return '';
-  let length = 0;
-  const kept = lines.filter((line) => (length += line.length) <= share);
   const rest = events - kept.length;
   const note = rest === 0 ? '' : `${pluralize(rest, 'more event')} did not fit. The HTML report has all of them.\n\n`;
   // Each line begins with its time, so no text of the run can end the fence.
@@ -108,18 +119,29 @@ function writeMoves({ moves }: Report): string {
   ].join('\n\n');
 }
 
-function writeEpisode({ title, time, sentences, after }: ToldEpisode, number: number, excerpt: Excerpt): string {
-  const text = [`_${time}._`, ...sentences.map(escapeMarkdown)].join(' ');
-  const story = `## ${number}. ${escapeMarkdown(title)}\n\n${text}\n\n`;
+function writeEpisode(
+  { number, rank, title, time, sentences, after, events }: ToldEpisode,
+  excerpt: Excerpt,
+): EpisodeText {
+  return {
+    rank,
+    heading: `## ${number}. ${escapeMarkdown(title)}\n\n`,
+    story: `${[`_${time}._`, ...sentences.map(escapeMarkdown)].join(' ')}\n\n`,
+    table: writeLogs(after, excerpt),
+    hasEvents: events > 0,
+  };
+}
+
+function writeLogs(after: ToldEpisode['after'], excerpt: Excerpt): string {
   const logs = findFinalLogs(after, excerpt);
-  if (logs === undefined) return story;
+  if (logs === undefined) return '';
   const { indexes, rows } = logs;
   const table = [
     ['Log', ...indexes],
     ['---', ...indexes.map(() => '---')],
     ...rows.map((row) => cellsOf({ ...row, node: nameNode(excerpt, row.node) })),
   ];
-  return `${story}${table.map((cells) => `| ${cells.join(' | ')} |\n`).join('')}\n`;
+  return `${table.map((cells) => `| ${cells.join(' | ')} |\n`).join('')}\n`;
 }
 
 function cellsOf({ node, state, cells }: LogRow): readonly string[] {
@@ -174,6 +196,8 @@ function drawGantt({ chronicle, episodes }: Report, excerpt: Excerpt): string {
     const cut = bars.length > MAX_BARS ? ` (${MAX_BARS} longest of ${bars.length})` : '';
     return lines.length === 0 ? [] : [`  section ${title}${cut}`, ...lines];
   };
+  const held = episodes.filter(({ untilUs }) => untilUs >= fromUs);
+  const drawn = chooseEpisodes(held, MAX_EPISODE_BARS, placeOf);
   const lines = [
     '---\ndisplayMode: compact\n---\ngantt',
     '  dateFormat YYYY-MM-DDTHH:mm:ss.SSS',
@@ -184,8 +208,8 @@ function drawGantt({ chronicle, episodes }: Report, excerpt: Excerpt): string {
       'Moves',
       counted.map((move) => ({ ...move, name: String(move.number), tag: 'done, ' })),
     ),
-    '  section Episodes',
-    ...episodes.map((one, place) => `  ${place + 1} :done, ${timeOf(one.fromUs)}, ${timeOf(one.untilUs)}`),
+    `  section Episodes${drawn.length < held.length ? ` (${drawn.length} of ${held.length})` : ''}`,
+    ...drawn.map((one) => `  ${one.number} :done, ${timeOf(one.fromUs)}, ${timeOf(one.untilUs)}`),
     ...[...spans].flatMap(([node, all]) =>
       section(node, [
         ...all

@@ -4,12 +4,11 @@ import { shownDelay } from '../../core/timeline/describe/words.ts';
 import type { RunConfig } from '../../core/run/run.ts';
 import type { Excerpt } from '../../core/timeline/export/excerpt.ts';
 import { type Chronicle, readChronicle } from '../narration/episodes/chronicle.ts';
-import { type EpisodeWords, tellEpisode } from '../narration/episodes/episode-words.ts';
-import { type Episode, findEpisodes } from '../narration/episodes/episodes.ts';
 import { reportMoment } from '../narration/names/report-names.ts';
 import { type Summary, summarize } from '../narration/episodes/summary-words.ts';
 import { findWriteFates } from '../narration/episodes/write-fates.ts';
 import { createMoveList, type MoveList } from './move-list.ts';
+import { type ReportExcerpt, tellEpisodes, type ToldEpisode } from './report-episodes.ts';
 
 /** A timeline as a story. The HTML page and the Markdown file only lay it out. */
 export interface Report extends Summary {
@@ -18,30 +17,26 @@ export interface Report extends Summary {
   /** Set if the report does not begin with the run. */
   readonly caveat: string | undefined;
   readonly episodes: readonly ToldEpisode[];
+  /** Set if the first episodes are beyond the limit. */
+  readonly leftOut: string | undefined;
   readonly moves: MoveList | undefined;
   readonly chronicle: Chronicle;
   /** The paragraphs at the end: the count of events, and the settings. */
   readonly notes: readonly string[];
 }
 
-export type ToldEpisode = Episode & EpisodeWords;
-
 /** It yields empty pieces while it reads the events, so that the page can draw. */
-export function* createReport(excerpt: Excerpt): Generator<string, Report, void> {
+export function* createReport(excerpt: ReportExcerpt): Generator<string, Report, void> {
   const chronicle = yield* readChronicle(excerpt);
-  const episodes: ToldEpisode[] = [];
-  const context = { ...excerpt, endIndex: excerpt.firstIndex + excerpt.events.length, isOngoing: false };
-  for (const episode of yield* findEpisodes(chronicle, excerpt)) {
-    episodes.push({ ...episode, ...tellEpisode(episode, context) });
-    yield '';
-  }
+  const { episodes, earlier, leftOut } = yield* tellEpisodes(chronicle, excerpt);
   const { seed, fromUs, toUs, provenance } = excerpt;
   const source = { simulator: `seed ${seed}`, real: 'a real cluster', program: 'another program' }[provenance.origin];
   return {
     ...summarize(chronicle, findWriteFates(chronicle, excerpt), excerpt),
     about: [countNodes(excerpt), durationOf(toUs - fromUs), source],
-    caveat: describeStart(excerpt),
+    caveat: earlier ?? describeStart(excerpt),
     episodes,
+    leftOut,
     moves: createMoveList(excerpt),
     chronicle,
     notes: listNotes(excerpt, chronicle),

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { defaultRunConfig } from '../../../src/core/run/run.ts';
 import { ScenarioPlayer } from '../../../src/learn/stories/scenario-player.ts';
-import type { ToldEpisode } from '../../../src/play/reports/report.ts';
+import type { ToldEpisode } from '../../../src/play/reports/report-episodes.ts';
 import { reportOn } from '../../support/reported.ts';
 
 /** The steps begin at the moment of n5's election. */
@@ -46,4 +46,15 @@ it('a write right after an election is in its title', () => {
 it('the time of a write does not grow while a node that is cut off campaigns', () => {
   const steps = 'wait 200ms; elections auto; isolate 1; wait 400ms; x=1 on 5; wait 300ms';
   expect(tell(`${steps}; wait 900ms`).at(-1)?.time).toBe(tell(steps).at(-1)?.time);
+});
+
+it.each([
+  [
+    'has more nodes, but fewer voters',
+    'demote 1; wait 300ms; demote 2; wait 300ms; split 1 2 5 | 3 4',
+    /^n1, n2 and n5 are split off/,
+  ],
+  ['has half of the voters', 'demote 1; wait 300ms; split 2 3 | 1 4 5', /^n1, n4 and n5 are split off/],
+])('the side of the leader is split off if it %s', (_, steps, title) => {
+  expect(tell(`wait 200ms; ${steps}; wait 100ms`).at(-1)?.title).toMatch(title);
 });

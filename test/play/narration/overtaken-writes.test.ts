@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { defaultRunConfig } from '../../../src/core/run/run.ts';
 import { ScenarioPlayer } from '../../../src/learn/stories/scenario-player.ts';
 import { captionOf, isStillTrue } from '../../../src/play/narration/moment/caption.ts';
-import type { ToldEpisode } from '../../../src/play/reports/report.ts';
+import type { ToldEpisode } from '../../../src/play/reports/report-episodes.ts';
 import { narrateSteps } from '../../support/narrated.ts';
 import { reportOn } from '../../support/reported.ts';
 import { checkReading, findFalseFacts, readRun } from './oracle/check-facts.ts';

@@ -57,14 +57,13 @@ export class FinishedEpisodes {
   readonly all: Episode[] = [];
   #added: number;
 
-  /** `earlier` counts the episodes of the run that end before the first one here. */
-  constructor(earlier = 0) {
-    this.#added = earlier;
+  /** `joinsRequests`: enough episodes have ended before the first one here. */
+  constructor(joinsRequests = false) {
+    this.#added = joinsRequests ? MAX_SINGLE_EPISODES : 0;
   }
 
-  /** How many were added, before any were joined. */
-  get added(): number {
-    return this.#added;
+  get joinsRequests(): boolean {
+    return this.#added >= MAX_SINGLE_EPISODES;
   }
 
   add(finished: Episode): void {
@@ -74,7 +73,7 @@ export class FinishedEpisodes {
     const waiting = this.#added === MAX_SINGLE_EPISODES ? [...all.splice(0), finished] : [finished];
     for (const episode of waiting) {
       const last = all.at(-1);
-      const joins = this.#added >= MAX_SINGLE_EPISODES && last?.isCalm === true && episode.isCalm;
+      const joins = this.joinsRequests && last?.isCalm === true && episode.isCalm;
       if (joins) all[all.length - 1] = joinEpisodes(last, episode);
       else all.push(episode);
     }
@@ -85,7 +84,7 @@ export class FinishedEpisodes {
 export function* findEpisodes(
   chronicle: Chronicle,
   excerpt: Excerpt,
-  finished = new FinishedEpisodes(),
+  finished: FinishedEpisodes,
 ): Generator<string, readonly Episode[], void> {
   const { cuts, after } = chronicle;
   const end = { index: excerpt.firstIndex + excerpt.events.length, fromUs: excerpt.toUs, before: after };

@@ -19,6 +19,13 @@ const SLICE_EVENTS = 256;
 /** After this many new facts, those of dropped events are removed. */
 const SWEEP_FACTS = 10_000;
 
+/** The episodes of a reader at one moment, with their violations. */
+export interface KeptEpisodes {
+  readonly episodes: readonly Episode[];
+  readonly firstNumber: number;
+  readonly joinsRequests: boolean;
+}
+
 /**
  * The episodes of a timeline while it grows. Its report has the same.
  *
@@ -98,6 +105,12 @@ export class LiveEpisodes {
     if (cut === undefined || cut.index === index) return [...finished.all];
     const before = this.#reading.archived?.view ?? this.#views.findBefore(index);
     return [...finished.all, this.#episodeOf(cut, { index, fromUs: before.atUs, before })];
+  }
+
+  /** For a report, which lacks the events of the oldest. */
+  keep(): KeptEpisodes {
+    const episodes = this.list().map((episode) => ({ ...episode, violations: this.findViolations(episode) }));
+    return { episodes, firstNumber: this.firstNumber, joinsRequests: this.#reading.finished.joinsRequests };
   }
 
   /** They are not part of the episodes, because the checks can find them later. */

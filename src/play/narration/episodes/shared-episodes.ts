@@ -1,7 +1,7 @@
 import type { Timeline } from '../../../core/timeline/timeline.ts';
 import type { Fact } from '../facts/fact.ts';
 import { type Narrated, sourceOf } from '../narrated.ts';
-import { LiveEpisodes } from './live-episodes.ts';
+import { type KeptEpisodes, LiveEpisodes } from './live-episodes.ts';
 
 /** A caption waits for the reading of this many events at most. */
 const MAX_AWAITED_EVENTS = 16_384;
@@ -39,4 +39,15 @@ export function readFacts(narrated: Narrated): readonly Fact[] {
   else windows.set(timeline, reader);
   if (reader.endIndex < view.eventCount) reader.advance(() => reader.endIndex < view.eventCount);
   return reader.facts;
+}
+
+/** Returns the episodes on the screen, once their reader has caught up. It works in steps, so that the page can draw. */
+export function* keepEpisodes(timeline: Timeline, clock: Narrated['clock']): Generator<undefined, KeptEpisodes, void> {
+  const reader = shareEpisodes({ timeline, clock, config: timeline.config });
+  const { length } = timeline;
+  while (reader.endIndex < length) {
+    reader.advance(() => false);
+    yield undefined;
+  }
+  return reader.keep();
 }

@@ -5,6 +5,7 @@ import { hasRun } from '../../../play/control/clock-status.ts';
 import { describeMissingTime, type ExportFilter } from '../../../core/timeline/export/excerpt.ts';
 import { restoreOwnTimes } from '../../../core/timeline/export/own-times.ts';
 import { type FormatName, formatOf, prepareExport, readForExport } from '../../../play/reports/formats.ts';
+import { keepEpisodes } from '../../../play/narration/episodes/shared-episodes.ts';
 import { addressOfLink } from '../../state/runs/copy-link.ts';
 import type { Playground } from '../../state/store.ts';
 import { createPause } from '../../state/time-slices.ts';
@@ -75,6 +76,10 @@ export function useExport(
       const checked = isReport ? await finish(checkTimeline(whole, status)) : undefined;
       const withOwnTimes = await finish(restoreOwnTimes(whole));
       const run = isReport && hasRun(status) ? await readRunAtOpening({ control, clock: status }) : undefined;
+      const kept =
+        isReport && status.real !== undefined && whole.dropped > 0
+          ? await finish(keepEpisodes(timeline, status))
+          : undefined;
       if (!isWanted || withOwnTimes === undefined) return;
       const context = {
         seed,
@@ -85,7 +90,7 @@ export function useExport(
         run,
       };
       const filter = { ...options.filter, toUs: Math.min(options.filter.toUs ?? Infinity, status.nowUs) };
-      const prepared = prepareExport(whole, { ...options, filter, withOwnTimes, ...context });
+      const prepared = prepareExport(whole, { ...options, filter, withOwnTimes, kept, ...context });
       unpacked.length = 0;
       if ('error' in prepared) {
         publish({ ...nothing, problem: prepared.error });
