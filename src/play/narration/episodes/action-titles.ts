@@ -5,7 +5,7 @@ import { describeWhole, joinActions, labelWhole, type Whole } from '../../../cor
 import { countPairs, sidesOf } from '../../../core/run/links.ts';
 import { isWaiting } from '../../../core/run/waiting.ts';
 import { changeWorld, regainsContact } from '../../../core/run/world.ts';
-import { workingLeader } from '../../../core/timeline/view/membership.ts';
+import { presentConfiguration, workingLeader } from '../../../core/timeline/view/membership.ts';
 import { listHoldersOfCuts, listUnhealedNodes } from '../../cluster-state/unhealed-nodes.ts';
 import type { NotedAction } from './chronicle.ts';
 import { type Clause, namedClause, plainClause } from './clause.ts';
@@ -232,7 +232,7 @@ export function wordsOf(
       if (action.type === 'heal' && listUnhealedNodes(before.world, action).length > 0) return withoutClause;
       if (world.cuts.size === 0) return before.world.cuts.size > 0 ? say('the network is repaired') : withoutClause;
       if (action.type === 'heal') return withoutClause;
-      const sides = [...sidesOf(world)].sort((one, other) => one.length - other.length);
+      const sides = sortByWeight(sidesOf(world), before);
       const [smallest = []] = sides;
       const apart = `${listed(smallest.map(name))} ${smallest.length === 1 ? 'is' : 'are'} split off`;
       // A cut within one side splits nothing off.
@@ -257,4 +257,16 @@ export function wordsOf(
     default:
       return withoutClause;
   }
+}
+
+/** The side that is split off comes first. It has the fewest voters, and of equal sides it is the one that takes the leader away. */
+function sortByWeight(
+  sides: readonly (readonly NodeId[])[],
+  before: NotedAction['before'],
+): readonly (readonly NodeId[])[] {
+  const { voters } = presentConfiguration(before);
+  const leader = workingLeader(before)?.id;
+  const weigh = (side: readonly NodeId[]): number =>
+    2 * side.filter((id) => voters.includes(id)).length - (side.some((id) => id === leader) ? 1 : 0);
+  return [...sides].sort((one, other) => weigh(one) - weigh(other) || one.length - other.length);
 }

@@ -123,7 +123,9 @@ function nameSplit(groups: readonly (readonly NodeId[])[], nodes: number): strin
   const count = 1 + others.length + (named < nodes ? 1 : 0);
   if (count === 1) return 'Heal';
   const hasOverlap = named < groups.flat().length;
-  return count === 2 && !hasOverlap ? `Split off ${nameNodes(smallest)}` : `Split into ${count} groups`;
+  // The only group can be the majority, and the mark does not know the names of the rest.
+  const isMinority = 2 * smallest.length <= nodes;
+  return count === 2 && !hasOverlap && isMinority ? `Split off ${nameNodes(smallest)}` : `Split into ${count} groups`;
 }
 
 /** The words for a crash also hold for a real node, which may only be out of the page's reach. */

@@ -19,6 +19,7 @@ it.each([
   [[['n1'], ['n2']], 'Split into 3 groups'],
   [[['n1'], ['n2', 'n3']], 'Split off n1'],
   [[['n1']], 'Split off n1'],
+  [[['n2', 'n3']], 'Split into 2 groups'],
   [
     [
       ['n1', 'n2'],
