@@ -243,7 +243,7 @@ describe('The HTML export', () => {
       'figcaption',
       'em',
     ];
-    const drawing = ['svg', 'g', 'line', 'rect', 'circle', 'text', 'path'];
+    const drawing = ['svg', 'g', 'line', 'rect', 'ellipse', 'text', 'path'];
     expect(tags).toEqual(new Set([...head, ...table, ...lanes, ...story, ...drawing]));
     // A text from the run cannot end an attribute early.
     for (const [, title] of page.matchAll(/ title="([^"]*)"/g)) expect(title).not.toMatch(/[<>]/);
