@@ -50,13 +50,19 @@ it('the report of a real cluster has one starting state, one episode for lost co
   const pieces = exportTimeline(timeline, { format: 'markdown', seed: 0, provenance: { origin: 'real' } });
   const report = Array.from(pieces, ({ text }) => text).join('');
   expect(report).toContain('The page found n1 as the leader of term 1.');
-  expect(report.match(/^## \d.*/gm)?.slice(0, 3)).toEqual([
+  // On a busy machine the write comes late enough for an episode of its own.
+  expect(
+    report
+      .match(/^## \d.*/gm)
+      ?.filter((title) => !/^## \d. y=1/.test(title))
+      .slice(0, 3),
+  ).toEqual([
     '## 1. The recording begins',
-    expect.stringMatching(/^## 2. The page loses contact with n., n. and n. for a time$/),
+    expect.stringMatching(/^## 2. The page loses contact with n., n. and n. for a time(;.* is committed)?$/),
     expect.stringContaining('killed'),
   ]);
   expect(report).toContain('# 2 nodes were killed, and the majority was lost');
   expect(report).toContain(`The page did not reach ${closed} when it attached.`);
-  expect(report).toMatch(/Writes:\*\* The page saw the nodes apply \d+ committed write/);
+  expect(report).toMatch(/Writes:\*\* (y=1|1 write) was committed\./);
   expect(report).not.toMatch(/revive/i);
 });

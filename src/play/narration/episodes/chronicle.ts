@@ -12,12 +12,19 @@ import type { View } from '../../../core/timeline/view/view.ts';
 import { CommandParts } from '../facts/command-parts.ts';
 import { type Fact, isRoutine, type Noted } from '../facts/fact.ts';
 import { FactReader } from '../facts/fact-reader.ts';
+import {
+  addOtherWrites,
+  noOtherWrites,
+  type OtherWrite,
+  OtherWriteReader,
+  type OtherWrites,
+} from '../facts/other-writes.ts';
 import { type BlindSpot, countCommits, followBlindSpots } from './blind-spots.ts';
 import { isInitialState } from './contact.ts';
 import type { Cut } from './cut.ts';
 import { EpisodeCutter, type Start } from './episode-cuts.ts';
 import { type Outage, OutageWriter } from './outage-writer.ts';
-import { follow, type Stretch, takeWhere } from './stretches.ts';
+import { follow, isOpen, type Stretch, takeWhere } from './stretches.ts';
 
 export interface NotedAction extends Noted {
   readonly action: Exclude<Action, { readonly type: 'request' }>;
@@ -64,9 +71,13 @@ export interface Chronicle {
   after: View;
   /** The number of events that the filter leaves out only because they are heartbeats. */
   heartbeats: number;
-  /** The commit index in the first reports of real nodes. A node that starts or joins applies the entries up to it again. */
-  committedBefore: number;
+  /** Undefined until the entries of a real cluster show a command of our store. Each cut has its own share of them. */
+  otherWrites: OtherWrites | undefined;
+  /** The last of them that can be named, for the captions. */
+  readonly recentWrites: OtherWrite[];
 }
+
+const MAX_RECENT_WRITES = 20_000;
 
 /** Reads the events of an excerpt once. It yields after each piece, so that the page can draw. */
 export function* readChronicle(excerpt: Excerpt): Generator<string, Chronicle, void> {
@@ -102,14 +113,19 @@ export class ChronicleWriter {
   readonly #outages: OutageWriter;
   readonly #openRequests = new Map<string, NotedRequest>();
   readonly #openStops = new Map<NodeId, Stop>();
+  readonly #others: OtherWriteReader | undefined;
+  /** A live reader has no filter. */
+  readonly #isFiltered: boolean;
   #hasLoad = false;
 
-  constructor(excerpt: Start) {
+  constructor(excerpt: Start & Partial<Pick<Excerpt, 'filter'>>) {
     const { before, firstIndex, fromUs } = excerpt;
     const { origin } = excerpt.provenance;
     this.#cutter = new EpisodeCutter(excerpt);
     this.#facts = new FactReader({ config: excerpt.config, origin }, before);
     this.#outages = new OutageWriter(this.#facts, origin, before, { index: firstIndex, atUs: fromUs });
+    this.#others = origin === 'real' ? new OtherWriteReader(before) : undefined;
+    this.#isFiltered = excerpt.filter !== undefined;
     this.chronicle = {
       actions: [],
       facts: this.#facts.facts,
@@ -123,7 +139,8 @@ export class ChronicleWriter {
       cuts: this.#cutter.cuts,
       after: before,
       heartbeats: 0,
-      committedBefore: 0,
+      otherWrites: undefined,
+      recentWrites: [],
     };
     const start = { index: firstIndex, atUs: fromUs };
     followBlindSpots(this.chronicle.blindSpots, before, start);
@@ -158,7 +175,12 @@ export class ChronicleWriter {
     if (change.hasFollowed || row.event.correction !== undefined) {
       followBlindSpots(blindSpots, row.after, noted, change.hasOutage ? outages.at(-1)?.start.atUs : atUs);
     }
-    this.#cutter.see(row, { isQuiet, ...change, hasLoad: this.#hasLoad });
+    const others = this.#others?.see(row);
+    const seen = isOpen(blindSpots) ? undefined : others?.first[0];
+    this.#cutter.see(row, { isQuiet, ...change, hasLoad: this.#hasLoad, isOtherWrite: seen !== undefined });
+    if (this.#others?.hasSeenCommands === true) this.chronicle.otherWrites ??= noOtherWrites;
+    // A report names no key or value of an event that its filter hides.
+    if (others !== undefined) this.#noteOtherWrites(others, this.#isFiltered && !row.isExported ? undefined : seen);
   }
 
   /** Removes all that was over before that event, except the facts. */
@@ -206,12 +228,7 @@ export class ChronicleWriter {
       case 'node-left':
       case 'connections-changed':
       case 'stream-changed':
-        this.#followWorld(row.after, noted);
-        return;
       case 'state-report':
-        if (chronicle.applied.size === 0) {
-          chronicle.committedBefore = Math.max(chronicle.committedBefore, event.report.commitIndex);
-        }
         this.#followWorld(row.after, noted);
         return;
       case 'commit-advanced': {
@@ -235,6 +252,17 @@ export class ChronicleWriter {
       }
       default:
     }
+  }
+
+  #noteOtherWrites(found: OtherWrites, named: OtherWrite | undefined): void {
+    const { chronicle } = this;
+    const { cuts, recentWrites } = chronicle;
+    const writes = { ...found, first: named === undefined ? [] : [named] };
+    const cut = cuts.at(-1);
+    if (cut !== undefined) cut.otherWrites = addOtherWrites(cut.otherWrites ?? noOtherWrites, writes);
+    chronicle.otherWrites = addOtherWrites(chronicle.otherWrites ?? noOtherWrites, writes);
+    recentWrites.push(...writes.first);
+    if (recentWrites.length > MAX_RECENT_WRITES) recentWrites.splice(0, MAX_RECENT_WRITES / 2);
   }
 
   /** A command that is complete replaces its parts. */

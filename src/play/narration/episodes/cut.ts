@@ -1,5 +1,6 @@
 import type { NodeId } from '../../../core/raft/types.ts';
 import type { View } from '../../../core/timeline/view/view.ts';
+import type { OtherWrites } from '../facts/other-writes.ts';
 import type { ConnectionChange } from './lost-connections.ts';
 import type { OutageChange } from './outage-writer.ts';
 
@@ -25,6 +26,8 @@ export interface Cut {
   outages: number;
   /** Undefined if there are none. */
   connections?: ConnectionChange[];
+  /** Undefined if there are none. */
+  otherWrites?: OtherWrites;
 }
 
 /** The state of the cluster at an event, as far as the views do not show it. */
@@ -33,6 +36,8 @@ export interface Situation extends OutageChange {
   readonly isQuiet: boolean;
   /** A steady load sends requests. */
   readonly hasLoad: boolean;
+  /** The page has seen this event apply the write of another client. */
+  readonly isOtherWrite: boolean;
 }
 
 /** An outage stays in one episode until its leader has heard a majority, unless an action interrupts it. */

@@ -27,11 +27,17 @@ function labelActions({ actions, facts }: Episode): string | undefined {
   return only && labelOf(only);
 }
 
-function labelWithoutActions({ cause, requests, counts, facts, outages, firstIndex }: Episode): string {
+function labelWithoutActions(episode: Episode): string {
+  const { cause, requests, counts, otherWrites, facts, outages, firstIndex } = episode;
   const [request] = requests;
   if (listFacts(facts, 'election').length > 0) return 'Election';
   if (request === undefined && listFacts(facts, 'campaign').length > 0) return 'Election';
   if (cause === 'connections') return 'Connections';
+  if (cause === 'request' && otherWrites.all > 0) {
+    const all = counts.all + otherWrites.all;
+    const only = all === 1 ? otherWrites.first[0]?.operation : undefined;
+    return only?.type === 'set' ? nameRequest(only) : nameCount({ all, reads: counts.reads });
+  }
   if (request !== undefined) {
     const isSingleSet = requests.length === 1 && request.operation.type === 'set';
     return isSingleSet ? nameRequest(request.operation) : nameCount(counts);

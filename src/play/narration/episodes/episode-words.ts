@@ -205,7 +205,7 @@ function tellRequests(episode: Episode, { isOngoing }: EpisodeContext): string |
     if (open.length === 0) return undefined;
     return `${listed(open)} ${isOngoing ? `${open.length === 1 ? 'has' : 'have'} no answer yet` : 'had no answer by the end of this episode'}.`;
   }
-  const all = nameCount(episode.counts);
+  const all = nameCount(episode.counts) + (episode.otherWrites.all > 0 ? ' of this page' : '');
   if (succeeded === total) {
     const isByHand = before.world.byHand === true || after.world.byHand === true;
     return `${total === 1 ? '' : 'All '}${all} succeeded${isByHand ? '' : `, the slowest after ${durationOf(slowestUs)}`}.`;

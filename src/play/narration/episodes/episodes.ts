@@ -10,6 +10,7 @@ import type { Cut } from './cut.ts';
 import type { ConnectionChange } from './lost-connections.ts';
 import { addCounts, countRequests, MAX_NAMED_REQUESTS, noRequests, type RequestCounts } from './request-counts.ts';
 import { type Fact, isRoutine, type Noted } from '../facts/fact.ts';
+import { addOtherWrites, noOtherWrites, type OtherWrites } from '../facts/other-writes.ts';
 
 /** A stretch of a run that is told as one: an election, a write, a failure and what followed. */
 export interface Episode {
@@ -39,6 +40,7 @@ export interface Episode {
   /** The first few that begin or end in the episode. `counts` covers all. */
   readonly requests: readonly NotedRequest[];
   readonly counts: RequestCounts;
+  readonly otherWrites: OtherWrites;
   /** Those that overlap the episode. */
   readonly outages: readonly Outage[];
   readonly hasBlindSpot: boolean;
@@ -152,6 +154,7 @@ export function episodeOf(
     violations: violations.filter(isInside),
     requests: requests.slice(0, MAX_NAMED_REQUESTS),
     counts,
+    otherWrites: cut.otherWrites ?? noOtherWrites,
     outages: chronicle.outages.filter(overlaps),
     hasBlindSpot: chronicle.blindSpots.some(overlaps),
   };
@@ -171,6 +174,7 @@ function joinEpisodes(one: Episode, next: Episode): Episode {
     violations: [...one.violations, ...next.violations],
     requests: [...one.requests, ...next.requests].slice(0, MAX_NAMED_REQUESTS),
     counts,
+    otherWrites: addOtherWrites(one.otherWrites, next.otherWrites),
   };
 }
 

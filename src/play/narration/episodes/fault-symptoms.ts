@@ -43,6 +43,11 @@ export class FaultSymptoms {
     return this.#isNewReport(changes, row, current) || this.#isNewSilence(row, current);
   }
 
+  /** Returns true if a symptom at this event would still continue the current episode. */
+  awaitsSymptom(row: Row, { cause, fromUs }: Cut): boolean {
+    return this.#followsClosely(row.event.atUs, cause === 'election' ? fromUs : undefined);
+  }
+
   /** Call it with the first event of an episode, before {@link note}. */
   beginEpisode(row: Row): void {
     const { atUs, event } = row.event;
@@ -68,11 +73,12 @@ export class FaultSymptoms {
   }
 
   /** A report of connections can come seconds after the election or the loss of contact that the same fault has caused. */
-  #isNewReport(changes: readonly ConnectionChange[], row: Row, { cause, fromUs, connections = [] }: Cut): boolean {
+  #isNewReport(changes: readonly ConnectionChange[], row: Row, current: Cut): boolean {
+    const { connections = [] } = current;
     const isKnownReturn = ({ ends, isLoss }: ConnectionChange): boolean =>
       !isLoss && connections.some((known) => known.ends.join() === ends.join());
     if (changes.every(isKnownReturn)) return false;
-    return !this.#followsClosely(row.event.atUs, cause === 'election' ? fromUs : undefined);
+    return !this.awaitsSymptom(row, current);
   }
 
   /** A fault begins where the events of its node end. The page gives up that node only seconds later. */

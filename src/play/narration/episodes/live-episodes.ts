@@ -12,6 +12,7 @@ import { type Episode, episodeOf, type EpisodeEnd, FinishedEpisodes, MAX_EPISODE
 import { addCounts, countRequests, MAX_NAMED_REQUESTS, noRequests, type RequestCounts } from './request-counts.ts';
 import { LazyRow, ViewFinder } from './view-finder.ts';
 import type { Fact } from '../facts/fact.ts';
+import type { OtherWrite } from '../facts/other-writes.ts';
 import { canShowFact } from '../facts/fact-reader.ts';
 
 /** How many events are read between two questions for more time. */
@@ -52,6 +53,10 @@ export class LiveEpisodes {
   /** The facts of the events from `firstIndex` up to but not including `endIndex`. Those of dropped events can be missing. */
   get facts(): readonly Fact[] {
     return this.#reading.writer.chronicle.facts;
+  }
+
+  get recentWrites(): readonly OtherWrite[] {
+    return this.#reading.writer.chronicle.recentWrites;
   }
 
   get firstIndex(): number {

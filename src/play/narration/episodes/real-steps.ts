@@ -13,6 +13,8 @@ export type StepPlace = 'same' | 'action' | 'members' | undefined;
  * the page learns of the new node, in either order. The promotion of a joining node and the end of a joint configuration continue it.
  */
 export class RealSteps {
+  /** A restart, a join or a joint configuration of this episode lacks its last step. */
+  isUnfinished = false;
   readonly #commands = new RecentCommands<true>();
   #commandId: string | undefined;
   /** The nodes that have appeared in this episode, and those whose membership it has changed. */
@@ -38,12 +40,20 @@ export class RealSteps {
     if (beginsEpisode) {
       this.#appeared.clear();
       this.#changed.clear();
+      this.isUnfinished = false;
     }
     const change = findMemberChange(row);
-    if (change !== undefined) for (const id of listChanged(change)) this.#changed.add(id);
+    if (change !== undefined) {
+      for (const id of listChanged(change)) this.#changed.add(id);
+      this.isUnfinished = isJoint(change.to) || (change.to.joining ?? []).length > 0;
+    }
     if (event.type !== 'action' || event.isInitial === true) return;
-    if (event.action.type === 'start-node') this.#appeared.add(event.action.node);
+    if (event.action.type === 'start-node') {
+      this.#appeared.add(event.action.node);
+      this.isUnfinished ||= !this.#changed.has(event.action.node);
+    }
     if (event.command === undefined) return;
+    if (event.command.action.type === 'restart') this.isUnfinished = event.action.type !== 'revive';
     this.#commandId = event.command.id;
     this.#commands.set(event.command, true);
   }

@@ -1,26 +1,58 @@
 import { listed, pluralize } from '../../../core/base/text.ts';
 import { type Fact, type FactOf, listFacts } from '../facts/fact.ts';
+import type { OtherWrites } from '../facts/other-writes.ts';
 import { nameRequest } from '../names/report-names.ts';
 import type { NotedRequest } from './chronicle.ts';
 import { type Clause, linkClauses, namedClause, plainClause, type TimedClause } from './clause.ts';
 import type { Episode } from './episodes.ts';
 import { isReunion } from './own-results.ts';
-import { joinGroups, MAX_NAMED_REQUESTS, type RequestGroup } from './request-counts.ts';
+import { joinGroups, MAX_NAMED_REQUESTS, noRequests, type RequestGroup } from './request-counts.ts';
 
 /** `x=1 is committed, and y=2 is sent`. A request that outlasts its episode is named again where it succeeds. */
-export function nameRequests({ counts: { done, sent }, facts }: Episode): readonly TimedClause[] {
+export function nameRequests(episode: Episode): readonly TimedClause[] {
+  const {
+    counts: { done, sent },
+    facts,
+    otherWrites,
+  } = episode;
   const areFew = done.all + sent.all <= MAX_NAMED_REQUESTS;
   const name = (group: RequestGroup, verb: string): readonly TimedClause[] => {
     if (group.all === 0) return [];
     const names = areFew || group.all === 1 ? listRequests(group.first) : nameCount(group);
     return [{ clause: namedClause(`${names} ${group.all === 1 ? 'is' : 'are'} ${verb}`), atUs: group.lastUs }];
   };
+  const own = { ...done, first: sortByLog(done.first, facts) };
+  const isShared = otherWrites.all > 0 && done.reads === 0;
   const clauses = [
-    ...name({ ...done, first: sortByLog(done.first, facts) }, done.reads > 0 ? 'answered' : 'committed'),
+    ...(isShared ? [] : name(own, done.reads > 0 ? 'answered' : 'committed')),
+    ...(otherWrites.all > 0 ? [nameCommitted(isShared ? own : noRequests.done, episode)] : []),
     ...name(sent, 'sent'),
   ].sort((one, other) => one.atUs - other.atUs);
-  const [first, second] = clauses;
-  return first === undefined || second === undefined ? clauses : linkClauses(first, ', and ', second);
+  const [first, second, ...rest] = clauses;
+  return first === undefined || second === undefined ? clauses : [...linkClauses(first, ', and ', second), ...rest];
+}
+
+/** `x=1 and y=2 are committed`, for the writes of other clients together with these of the page. */
+function nameCommitted(own: RequestGroup, { otherWrites: others, counts, facts }: Episode): TimedClause {
+  const all = own.all + others.all;
+  const named = [
+    ...own.first.map((request) => ({ operation: request.operation, entryIndex: findEntryIndex(request, facts) })),
+    ...others.first,
+  ].sort((one, other) => one.entryIndex - other.entryIndex);
+  const tell = (subject: string, create = namedClause): TimedClause => ({
+    clause: create(`${subject} ${all === 1 ? 'is' : 'are'} committed`),
+    atUs: Math.max(own.lastUs, others.lastUs),
+  });
+  if (all <= MAX_NAMED_REQUESTS && named.length === all && !others.isLowerBound) return tell(listRequests(named));
+  if (own.all === 0 || own.all >= MAX_NAMED_REQUESTS) {
+    return tell(countOtherWrites({ ...others, all }, own.all === 0 && counts.all > counts.reads), plainClause);
+  }
+  return tell(listed([...own.first.map(({ operation }) => nameRequest(operation)), countOtherWrites(others, true)]));
+}
+
+/** `4 writes`, or `at least 4 other writes`. */
+export function countOtherWrites({ all, isLowerBound }: OtherWrites, followsOwn: boolean): string {
+  return `${isLowerBound ? 'at least ' : ''}${pluralize(all, followsOwn ? 'other write' : 'write')}`;
 }
 
 /** Undefined unless an old and a new leader have appended all requests of the episode between them. */
@@ -62,15 +94,19 @@ export function nameCount({ all, reads }: Pick<RequestGroup, 'all' | 'reads'>): 
 
 /** Puts successful writes into the order in which they took effect. Reads keep their places, because they need no entry. */
 function sortByLog(requests: readonly NotedRequest[], facts: readonly Fact[]): readonly NotedRequest[] {
-  // The index of a reply can be that of a second entry, which changed nothing.
-  const indexOf = ({ requestId, outcome }: NotedRequest): number =>
-    listFacts(facts, 'outcome').find((fact) => fact.requestId === requestId)?.commit?.entry.index ??
-    (outcome?.type === 'committed' ? outcome.index : 0);
   const isWrite = ({ operation }: NotedRequest): boolean => operation.type !== 'get';
-  const writes = requests.filter(isWrite).sort((one, other) => indexOf(one) - indexOf(other));
+  const writes = requests
+    .filter(isWrite)
+    .sort((one, other) => findEntryIndex(one, facts) - findEntryIndex(other, facts));
   return requests.map((request) => (isWrite(request) ? (writes.shift() ?? request) : request));
 }
 
-function listRequests(requests: readonly NotedRequest[]): string {
+/** The index of a reply can be that of a second entry, which changed nothing. */
+function findEntryIndex({ requestId, outcome }: NotedRequest, facts: readonly Fact[]): number {
+  const commit = listFacts(facts, 'outcome').find((fact) => fact.requestId === requestId)?.commit;
+  return commit?.entry.index ?? (outcome?.type === 'committed' ? outcome.index : 0);
+}
+
+function listRequests(requests: readonly Pick<NotedRequest, 'operation'>[]): string {
   return listed(requests.map(({ operation }) => nameRequest(operation)));
 }

@@ -1,5 +1,6 @@
 import type { Timeline } from '../../../core/timeline/timeline.ts';
 import type { Fact } from '../facts/fact.ts';
+import type { OtherWrite } from '../facts/other-writes.ts';
 import { type Narrated, sourceOf } from '../narrated.ts';
 import { type KeptEpisodes, LiveEpisodes } from './live-episodes.ts';
 
@@ -27,6 +28,15 @@ export function shareEpisodes(shown: Pick<Narrated, 'timeline' | 'clock' | 'conf
  * catch up. Until it has, the facts are those of the last events alone, so an older cause can be missing.
  */
 export function readFacts(narrated: Narrated): readonly Fact[] {
+  return readUpToMoment(narrated).facts;
+}
+
+/** As {@link readFacts}, for the last writes of the other clients of a real cluster. */
+export function readOtherWrites(narrated: Narrated): readonly OtherWrite[] {
+  return readUpToMoment(narrated).recentWrites;
+}
+
+function readUpToMoment(narrated: Narrated): LiveEpisodes {
   const { timeline, view } = narrated;
   const whole = shareEpisodes(narrated);
   const isNear = ({ firstIndex, endIndex }: LiveEpisodes): boolean =>
@@ -38,7 +48,7 @@ export function readFacts(narrated: Narrated): readonly Fact[] {
   if (reader === whole) windows.delete(timeline);
   else windows.set(timeline, reader);
   if (reader.endIndex < view.eventCount) reader.advance(() => reader.endIndex < view.eventCount);
-  return reader.facts;
+  return reader;
 }
 
 /** Returns the episodes on the screen, once their reader has caught up. It works in steps, so that the page can draw. */

@@ -3,7 +3,6 @@ import { describeRecordedFailure } from '../../../core/timeline/describe/recorde
 import type { Excerpt } from '../../../core/timeline/export/excerpt.ts';
 import { hasAllRequests } from '../../../core/timeline/export/provenance.ts';
 import { isShutdown } from '../../../core/run/action.ts';
-import { operationOf } from '../../../core/timeline/view/selectors.ts';
 import {
   type ActionWords,
   commandOf,
@@ -29,9 +28,11 @@ import {
   tellStops,
 } from './stop-words.ts';
 import { tellStretches } from './stretch-words.ts';
-import { lengthOf, type Stretch } from './stretches.ts';
+import { isOpen, lengthOf, type Stretch } from './stretches.ts';
 import { listPending, resolveUnanswered, type WriteFates } from './write-fates.ts';
 import { listFacts } from '../facts/fact.ts';
+import { noOtherWrites, type OtherWrites } from '../facts/other-writes.ts';
+import { countOtherWrites } from './request-titles.ts';
 import { hasUnseenChange } from './unseen-changes.ts';
 
 /** The first screen of a report: what failed, for how long, and whether a write was lost. */
@@ -254,8 +255,10 @@ function tellWrites(fates: WriteFates, chronicle: Chronicle, excerpt: Excerpt): 
   const { kept, lost, unproven, refused, unanswered, pendingCommitted, pendingOverwritten, pending } = fates;
   const { provenance } = excerpt;
   const { committed, overwritten } = resolveUnanswered(unanswered, chronicle);
-  const logged = provenance.origin === 'real' ? countAppliedWrites(chronicle) : 0;
+  const { otherWrites: others = noOtherWrites, blindSpots } = chronicle;
+  const knowsOthers = chronicle.otherWrites?.isLowerBound === false && !isOpen(blindSpots);
   const acknowledged = kept.length + lost.length + unproven.length;
+  const own = acknowledged + unanswered.length + listPending(fates).length + refused.length;
   const name = (writes: readonly NotedRequest[]): string =>
     writes.length <= 2
       ? listed(writes.map(({ operation }) => nameRequest(operation)))
@@ -277,22 +280,26 @@ function tellWrites(fates: WriteFates, chronicle: Chronicle, excerpt: Excerpt): 
       `${name(pendingOverwritten)} ${was(pendingOverwritten)} overwritten in the log, and the client still waited for an answer.`,
     pending.length > 0 && `${name(pending)} ${was(pending)} still under way at the end.`,
     refused.length > 0 && `${name(refused)} changed nothing, and the client was told so.`,
-    acknowledged + unanswered.length + listPending(fates).length + refused.length + logged === 0 &&
+    own + others.all === 0 &&
       (hasAllRequests(provenance) ? 'No client sent a write.' : 'The events show no write of a client.'),
-    logged > 0 &&
-      `The page saw the nodes apply ${pluralize(logged, 'committed write')}, counting all clients and their retries.`,
+    others.all > 0 && tellOtherWrites(others, own > 0),
     // Only the verdict on acknowledged writes can be mistaken for one on all writes.
     provenance.origin === 'real' &&
       acknowledged > 0 &&
+      !knowsOthers &&
       'Other clients of a real cluster can have sent writes that the events do not show.',
   ];
   return sentences.filter((sentence) => sentence !== false).join(' ');
 }
 
-function countAppliedWrites({ applied, committedBefore }: Chronicle): number {
-  const entries = [...applied.values()].flat().filter(({ index }) => index > committedBefore);
-  const operations = entries.map((entry) => operationOf(entry));
-  return operations.filter((operation) => operation !== undefined && operation.type !== 'get').length;
+/** The page knows only that they are committed, and not what their clients were told. */
+function tellOtherWrites(others: OtherWrites, followsOwn: boolean): string {
+  const { all, first, isLowerBound } = others;
+  const count = capitalize(countOtherWrites(others, followsOwn));
+  const was = all === 1 ? 'was' : 'were';
+  if (all > 2 || first.length < all || isLowerBound) return `${count} ${was} committed.`;
+  const names = listed(first.map(({ operation }) => nameRequest(operation)));
+  return `${followsOwn ? `${count}, ${names},` : names} ${was} committed.`;
 }
 
 function tellChecks({ requests }: Chronicle, excerpt: Excerpt): string {

@@ -5,6 +5,7 @@ import { lastIndexOf, type NodeView, termAt, type View } from '../../../core/tim
 import type { Excerpt } from '../../../core/timeline/export/excerpt.ts';
 import type { Chronicle, NotedRequest } from './chronicle.ts';
 import { listFacts } from '../facts/fact.ts';
+import { isSameWrite } from '../facts/own-commands.ts';
 import { findDataLoss } from '../../../core/run/action-traits.ts';
 
 /**
@@ -115,9 +116,8 @@ function createJudge(
 }
 
 function isEntryOf(entry: Entry, operation: Operation): boolean {
-  const valueOf = (one: Operation): string | undefined => ('value' in one ? one.value : undefined);
   const held = operationOf(entry);
-  return held?.type === operation.type && held.key === operation.key && valueOf(held) === valueOf(operation);
+  return held !== undefined && isSameWrite(held, operation);
 }
 
 /** Without the term of the entry, only a node that has committed that far is known to hold it. */

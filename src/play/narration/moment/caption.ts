@@ -16,9 +16,10 @@ import type { Line, Now } from '../words/wording.ts';
 import { isAwaitedResult, isMessageResult } from './fact-categories.ts';
 import { tellLeaderless } from './leaderless-words.ts';
 import { findLatest, findUnread, listNews } from './news.ts';
+import { tellOtherWrite } from './other-write-words.ts';
 import { tellOwnTermWait } from './own-term-words.ts';
 import { tellProblem } from './problem-words.ts';
-import { findRecentFacts } from './recent-facts.ts';
+import { findLastOtherWrite, findRecentFacts } from './recent-facts.ts';
 import { tellStep } from './step-news.ts';
 import { tellTask } from './task-words.ts';
 import { findUnheardLeader } from './unheard-leader.ts';
@@ -92,7 +93,7 @@ export function captionOf(narrated: Narrated, unreadIndex = Infinity): CaptionTe
   const state = [loop, tellOwnTermWait(now), tellFlood(now)].find(
     (one) => one !== undefined && one.atUs >= (news?.fact.atUs ?? 0),
   );
-  return withOffer(state ?? news ?? tellCalm(now));
+  return withOffer(state ?? tellOtherWrite(findLastOtherWrite(narrated), now) ?? news ?? tellCalm(now));
 }
 
 /** Returns true for a request that succeeded before the quorum was lost. Told late, it would seem to have needed none. */

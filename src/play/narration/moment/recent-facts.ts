@@ -1,7 +1,8 @@
 import { isFlooded } from '../../../core/timeline/view/busy.ts';
 import { firstWhere } from '../../../core/timeline/view/outline.ts';
-import { readFacts } from '../episodes/shared-episodes.ts';
+import { readFacts, readOtherWrites } from '../episodes/shared-episodes.ts';
 import { type Fact, isRoutine } from '../facts/fact.ts';
+import type { OtherWrite } from '../facts/other-writes.ts';
 import type { Narrated } from '../narrated.ts';
 import { isAwaitedResult } from './fact-categories.ts';
 
@@ -18,6 +19,12 @@ export function findRecentFacts(narrated: Narrated, unreadIndex: number): readon
   const isStillDue = (fact: Fact): boolean =>
     fact.index >= unreadIndex && (isAwaitedResult(fact) || isEstimatedOutage(fact));
   return facts.filter((fact, place) => place >= lastInput || isStillDue(fact));
+}
+
+/** The last write of another client up to the moment shown. */
+export function findLastOtherWrite(narrated: Narrated): OtherWrite | undefined {
+  const writes = readOtherWrites(narrated);
+  return writes[firstWhere(writes.length, (place) => (writes[place]?.index ?? 0) >= narrated.view.eventCount) - 1];
 }
 
 /** Leaves out the routine facts of requests if those arrive faster than one can read. */

@@ -105,6 +105,6 @@ it('a report counts neither the opening of the page as lost contact, nor the old
   const facts = new Map(page.report.facts.map(({ subject, text }) => [subject, text]));
   expect(facts.get('Contact')).toBeUndefined();
   // The client writes every 250 ms, and the page watches for 2 s.
-  const count = Number(/apply (\d+) committed writes/.exec(facts.get('Writes') ?? '')?.[1]);
+  const count = Number(/(\d+) writes were committed/.exec(facts.get('Writes') ?? '')?.[1]);
   expect([count >= 4, count <= 9]).toEqual([true, true]);
 });

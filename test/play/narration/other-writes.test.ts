@@ -1,0 +1,307 @@
+import { expect, it } from 'vitest';
+import type { KvCommand, Operation } from '../../../src/core/kv/command.ts';
+import { KvStateMachine } from '../../../src/core/kv/state-machine.ts';
+import { configurationOf, type Entry, type NodeId } from '../../../src/core/raft/types.ts';
+import { defaultRunConfig } from '../../../src/core/run/run.ts';
+import type { EventBody, NodeStateReport } from '../../../src/core/timeline/events/event.ts';
+import { excerptOf, type ExportFilter } from '../../../src/core/timeline/export/excerpt.ts';
+import { Timeline } from '../../../src/core/timeline/timeline.ts';
+import { LiveEpisodes } from '../../../src/play/narration/episodes/live-episodes.ts';
+import { captionOf } from '../../../src/play/narration/moment/caption.ts';
+import { createReport, type Report } from '../../../src/play/reports/report.ts';
+import { narratedOf } from '../../support/narrated.ts';
+import { finish } from '../../support/reported.ts';
+
+const nodes = ['n1', 'n2', 'n3'];
+const provenance = { origin: 'real' } as const;
+const UNSEEN = 'Other clients of a real cluster can have sent writes that the events do not show.';
+
+const set = (key: string, value: string): Operation => ({ type: 'set', key, value });
+const cas = (key: string, expected: string, value: string): Operation => ({
+  type: 'compare-and-set',
+  key,
+  expected,
+  value,
+});
+
+/** Writes the events that a page records of three real nodes, of which n1 leads. */
+class Recording {
+  readonly timeline = new Timeline({ ...defaultRunConfig, nodes: 3 });
+  /** The nodes whose events the page gets. */
+  heard: readonly NodeId[] = [];
+  nowUs = 0;
+  readonly #store = new KvStateMachine();
+  readonly #log: Entry[] = [{ type: 'no-op', index: 1, term: 1 }];
+  #sequence = 0;
+
+  add(actor: string, event: EventBody): void {
+    this.nowUs += 100;
+    this.timeline.append([{ atUs: this.nowUs, actor, event }]);
+  }
+
+  wait(seconds: number): this {
+    this.nowUs += seconds * 1_000_000;
+    return this;
+  }
+
+  /** The reports leave out the entries up to `baseIndex`. */
+  attach(baseIndex = 0): this {
+    this.heard = nodes;
+    for (const node of nodes) this.report(node, baseIndex);
+    return this;
+  }
+
+  report(node: NodeId, baseIndex = 0, commitIndex = this.#log.length): void {
+    const report: NodeStateReport = {
+      role: node === 'n1' ? 'leader' : 'follower',
+      term: 1,
+      votedFor: 'n1',
+      leader: 'n1',
+      votes: {},
+      configuration: configurationOf(nodes),
+      base: { index: baseIndex, term: Math.min(baseIndex, 1) },
+      entries: this.#log.slice(baseIndex),
+      snapshot: undefined,
+      receiving: undefined,
+      durableIndex: this.#log.length,
+      disk: { term: 1, votedFor: 'n1' },
+      commitIndex,
+      lastApplied: commitIndex,
+      progress: {},
+      deadlineUs: 0,
+      transferTo: undefined,
+      waitingReads: 0,
+      lease: { heldUntilUs: undefined, promisedUntilUs: undefined, waitUntilUs: undefined },
+      store: [...this.#store.entries()],
+      halted: undefined,
+      omitted: { entries: baseIndex, keys: 0 },
+    };
+    this.add(node, { type: 'state-report', report });
+  }
+
+  /** The node applies its whole log, as after a restart. */
+  replay(node: NodeId): void {
+    const store = new KvStateMachine();
+    for (const entry of this.#log) this.add(node, { type: 'applied', entry, ...store.apply(entry) });
+  }
+
+  loseContact(): void {
+    this.heard = [];
+    for (const node of nodes) this.add(node, { type: 'stream-changed', state: 'lost' });
+  }
+
+  createCommand(operation: Operation, client = 'student'): KvCommand {
+    this.#sequence += 1;
+    return { client, sequence: this.#sequence, firstUnanswered: this.#sequence, operation };
+  }
+
+  commit(command: KvCommand | string): number {
+    const index = this.#log.length + 1;
+    const entry: Entry = { type: 'command', index, term: 1, command };
+    this.#log.push(entry);
+    const applied = this.#store.apply(entry);
+    for (const node of this.heard) {
+      const from = node === 'n1' ? undefined : 'n1';
+      this.add(node, { type: 'entries-appended', from, entries: [entry] });
+      const rule = from === undefined ? 'commit-majority' : 'commit-from-leader';
+      this.add(node, { type: 'commit-advanced', from: index - 1, commitIndex: index, rule });
+      this.add(node, { type: 'applied', entry, ...applied });
+    }
+    return index;
+  }
+
+  write(...operations: readonly Operation[]): this {
+    for (const operation of operations) this.commit(this.createCommand(operation));
+    return this;
+  }
+
+  /** Another client writes twice a second. */
+  keepWriting(seconds: number): this {
+    for (let count = 0; count < 2 * seconds; count += 1) this.wait(0.5).write(set('k', String(count)));
+    return this;
+  }
+
+  /** The page sends a write. */
+  submit(operation: Operation, name = 'page-1', hasMessage = true): KvCommand {
+    const command = this.createCommand(operation, name);
+    const requestId = `r${command.sequence}`;
+    this.add('c1', { type: 'request-submitted', requestId, operation });
+    const message = { type: 'client-request', requestId, command } as const;
+    const sent = { messageId: requestId, to: 'n1', dueUs: this.nowUs, delivery: 'sent', isDuplicate: false } as const;
+    if (hasMessage) this.add('c1', { type: 'message-sent', ...sent, message });
+    return command;
+  }
+
+  answer(command: KvCommand, index = this.commit(command)): this {
+    const outcome = { type: 'committed', index, result: { type: 'ok', value: undefined } } as const;
+    this.add('c1', { type: 'request-ended', requestId: `r${command.sequence}`, outcome });
+    return this;
+  }
+
+  act(type: 'kill' | 'revive', node: NodeId): this {
+    this.add('cluster', { type: 'action', action: { type, node } });
+    this.heard = type === 'kill' ? this.heard.filter((one) => one !== node) : nodes;
+    return this;
+  }
+
+  createReport(filter: ExportFilter = {}): Report {
+    return finish(createReport(excerptOf(this.timeline, filter, { seed: 0, provenance })));
+  }
+
+  /** The titles after that of the start. Without a filter, they must be those of Timeline. */
+  listTitles(filter?: ExportFilter): readonly string[] {
+    const titles = this.createReport(filter).episodes.map(({ title }) => title);
+    const live = new LiveEpisodes(this.timeline, provenance);
+    live.advance(() => true);
+    if (filter === undefined) expect(live.list().map((one) => live.tell(one, false).title)).toEqual(titles);
+    return titles.slice(1);
+  }
+
+  tellWrites(filter?: ExportFilter): string | undefined {
+    return this.createReport(filter).facts.find(({ subject }) => subject === 'Writes')?.text;
+  }
+
+  get caption(): string {
+    const narrated = narratedOf(this.timeline, this.timeline.config, this.nowUs);
+    const file = {
+      name: 'lesson',
+      format: 'timeline',
+      names: {},
+      isPartial: false,
+      origin: 'real',
+      invariants: ['election-safety'],
+    } as const;
+    return captionOf({ ...narrated, clock: { ...narrated.clock, file } }).text;
+  }
+}
+
+it('the write of another client has a caption, an episode and a sentence of the summary', () => {
+  const page = new Recording().attach().wait(1);
+  page
+    .answer(page.submit(set('teacher', '1')))
+    .wait(8)
+    .write(set('student', '1'));
+  expect(page.caption).toBe('student=1 is committed.');
+  expect(page.listTitles()).toEqual(['teacher=1 is committed', 'student=1 is committed']);
+  expect(page.tellWrites()).toBe(
+    'teacher=1 was acknowledged, and the cluster still has it. 1 other write, student=1, was committed.',
+  );
+});
+
+function commitFutileEntries(page: Recording): void {
+  const command = page.createCommand(set('a', '1'));
+  page.commit(command);
+  page.commit(command);
+  page.write({ type: 'get', key: 'a' }, cas('a', '7', '8'), { type: 'delete', key: 'absent' }, cas('a', '1', '2'));
+}
+
+it('only entries that change the store are told, and each of them once', () => {
+  const page = new Recording().attach().wait(1);
+  commitFutileEntries(page);
+  page.write(set('', 'refused')).replay('n2');
+  expect(page.listTitles()).toEqual(['a=1 and cas a are committed']);
+  expect(page.tellWrites()).toBe('a=1 and cas a were committed.');
+});
+
+it('entries from before the recording are not told, also if no node knows yet that they are committed', () => {
+  const calm = new Recording().write(set('old', '1')).attach();
+  calm.replay('n2');
+  const restarted = new Recording().write(set('old', '1'));
+  for (const node of nodes) restarted.report(node, 0, 0);
+  for (const node of nodes) restarted.replay(node);
+  restarted.heard = nodes;
+  for (const page of [calm, restarted]) expect(page.write(set('new', '1')).tellWrites()).toBe('new=1 was committed.');
+});
+
+it('the writes of a blind spot are only counted', () => {
+  const page = new Recording().write(set('b', '1')).attach().wait(10);
+  page.loseContact();
+  commitFutileEntries(page);
+  page
+    .write(cas('b', '1', '2'), cas('b', '1', '3'))
+    .wait(5)
+    .attach();
+  expect(page.listTitles()).toEqual([expect.stringMatching(/3 writes are committed$/)]);
+  expect(page.tellWrites()).toBe('3 writes were committed.');
+});
+
+it('the count is a lower bound if the logs no longer have all missed entries', () => {
+  const page = new Recording().attach().wait(1);
+  page.answer(page.submit(set('x', '1'))).loseContact();
+  page.keepWriting(5).attach(8);
+  expect(page.tellWrites()).toContain(`At least 4 other writes were committed. ${UNSEEN}`);
+});
+
+it('the writes of the page stay its own after a reload, also one that commits while it is away', () => {
+  const page = new Recording().attach().wait(1);
+  const command = page.submit(set('x', '1'));
+  page.loseContact();
+  page.commit(command);
+  page
+    .wait(2)
+    .attach()
+    .wait(10)
+    .answer(page.submit(set('y', '2'), 'page-2'));
+  page.answer(page.submit(set('z', '3'), 'page-2.1'));
+  expect(page.createReport().chronicle.otherWrites?.all).toBe(0);
+});
+
+it('a write of the page is its own in a file without messages, and in a time that begins after its message', () => {
+  const page = new Recording().attach().wait(1);
+  page.answer(page.submit(set('x', '1'), 'page-1', false));
+  expect(page.listTitles()).toEqual(['x=1 is committed']);
+  const command = page.submit(set('y', '2'));
+  const fromUs = page.wait(1).nowUs;
+  page.answer(command);
+  expect(page.tellWrites({ fromUs })).toBe('y=2 was acknowledged, and the cluster still has it.');
+});
+
+it('a report on entries without our commands, as those of etcd, says that other clients can have written', () => {
+  const page = new Recording().attach().wait(1);
+  page.answer(page.submit(set('x', '1')), page.commit('x=1')).commit('y=2');
+  expect(page.tellWrites()).toBe(`x=1 was acknowledged, and the cluster still has it. ${UNSEEN}`);
+});
+
+it('a busy cluster has one episode of writes between two faults, and the faults keep their own times', () => {
+  const page = new Recording().attach().keepWriting(10).act('kill', 'n3').keepWriting(20).act('kill', 'n2');
+  expect(page.listTitles()).toEqual([
+    '20 writes are committed',
+    'n3 is killed; 5 writes are committed',
+    '35 writes are committed',
+    expect.stringContaining('n2 is killed'),
+  ]);
+  expect(page.createReport().episodes[2]?.time).toBe('10.02 s');
+});
+
+it('the title names a write of the page among many others', () => {
+  const page = new Recording().attach().wait(1);
+  page.answer(page.submit(set('x', '1'))).keepWriting(5);
+  expect(page.listTitles()).toEqual(['x=1 and 10 other writes are committed']);
+});
+
+it('the caption of a fault or of an own request stays while other clients write', () => {
+  const page = new Recording().attach().keepWriting(2);
+  const command = page.submit(set('x', '1'));
+  expect(page.keepWriting(6).caption).toContain('x=1');
+  expect(page.answer(command).keepWriting(4).caption).toContain('x=1');
+  expect(page.keepWriting(2).caption).toBe('k=3 is committed.');
+  expect(page.act('kill', 'n3').keepWriting(4).caption).toContain('n3');
+});
+
+it.each([{ kinds: ['election'] }, { actors: ['clients'] }] as const)(
+  'a report with the filter %j only counts them',
+  (filter) => {
+    const page = new Recording().attach().wait(1).write(set('secret', '1'));
+    expect(page.listTitles(filter)).toEqual(['1 write is committed']);
+    expect(page.tellWrites(filter)).toBe('1 write was committed.');
+    expect(page.createReport(filter).episodes[1]?.label).toBe('1 write');
+  },
+);
+
+it('a node that starts just before the page learns of it does not stretch the episode before', () => {
+  const page = new Recording().attach().wait(1).act('kill', 'n3').wait(200);
+  const empty = { term: 0, votedFor: undefined, lastIndex: 0, lastTerm: 0, deadlineUs: 0 };
+  page.add('n4', { type: 'started', ...empty, configuration: configurationOf([]) });
+  page.add('cluster', { type: 'action', action: { type: 'start-node', node: 'n4' } });
+  expect(page.createReport().episodes[1]?.time).toBe('1.00 s');
+});
