@@ -188,6 +188,16 @@ it('the write of another client has a caption, an episode and a sentence of the 
   );
 });
 
+it('a write that a node forwards to the leader is not taken for one of the page', () => {
+  const page = new Recording().attach().wait(1);
+  const command = page.createCommand(set('student', '1'));
+  const message = { type: 'client-request', requestId: 'r1', command } as const;
+  const sent = { messageId: 'm1', to: 'n1', dueUs: page.nowUs, delivery: 'sent', isDuplicate: false } as const;
+  page.add('n2', { type: 'message-sent', ...sent, message });
+  page.commit(command);
+  expect(page.listTitles()).toEqual(['student=1 is committed']);
+});
+
 function commitFutileEntries(page: Recording): void {
   const command = page.createCommand(set('a', '1'));
   page.commit(command);

@@ -69,7 +69,7 @@ export class OtherWriteReader {
   /** Returns the writes that the event shows, if any. Only one that it applies itself is among `first`. */
   see(row: Row): OtherWrites | undefined {
     const { event } = row.event;
-    this.#own.see(event);
+    this.#own.see(row.event);
     if (this.#isStarting && this.#seeStart(row)) return undefined;
     if (event.type === 'state-report') return this.#countMissed(row, event.report.lastApplied);
     if (event.type !== 'applied' || event.entry.index <= this.#applied) return undefined;

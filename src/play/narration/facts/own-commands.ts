@@ -1,6 +1,7 @@
 import type { KvCommand, Operation } from '../../../core/kv/command.ts';
+import { isClientActor } from '../../../core/run/client-actor.ts';
 import { isLoadClient } from '../../../core/run/load.ts';
-import type { EventBody } from '../../../core/timeline/events/event.ts';
+import type { TimelineEvent } from '../../../core/timeline/events/event.ts';
 import { MAX_REQUESTS, type View } from '../../../core/timeline/view/view.ts';
 
 /**
@@ -25,7 +26,9 @@ export class OwnCommands {
     }
   }
 
-  see(event: EventBody): void {
+  see({ actor, event }: TimelineEvent): void {
+    // A node forwards the requests of all clients.
+    if (!isClientActor(actor)) return;
     if (event.type === 'request-submitted') this.#expect(event.requestId, event.operation);
     else if (event.type === 'request-ended' && event.outcome.type === 'failed') this.#unnamed.delete(event.requestId);
     else if (event.type === 'message-sent' && event.message.type === 'client-request') {
