@@ -121,10 +121,12 @@ it('gives a server one pseudonym in the answer and in the history', () => {
   expect(text).toMatch(/member-1 is the leader in term 4[^]*term 4: member-1/);
 });
 
-it('has no picture for the changes of one server that never wins', () => {
+it('has no picture for the changes of one server whose log names no other member', () => {
   const lines = timed(wins(1, 4));
-  expect(prepareForPage(read(lines.slice(0, 1))).groups[0]?.hasPicture).toBe(false);
-  expect(prepareForPage(read(lines)).groups[0]?.hasPicture).toBe(true);
+  const servers = [1, 2, 3].map((host) => `{Suffrage:Voter ID:id${host} Address:192.0.2.${host}:8300}`).join(' ');
+  const list = timed([`[INFO]  raft: initial configuration: index=1 servers="[${servers}]"`]);
+  expect(prepareForPage(read(lines)).groups[0]?.hasPicture).toBe(false);
+  expect(prepareForPage(read([...list, ...lines])).groups[0]?.hasPicture).toBe(true);
 });
 
 it('shortens the ID of a server whose paste has only a fatal line', () => {

@@ -73,6 +73,7 @@ describe('the saved runs', () => {
       'node-left',
       'note',
       'outbox-overflow',
+      'role-unknown',
       'state-report',
       'stream-changed',
     ]);

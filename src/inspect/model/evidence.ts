@@ -168,6 +168,8 @@ export interface Evidence {
   readonly members: readonly MemberEvidence[];
   /** The names that the disks or the lines of other groups tell. */
   readonly namesById?: ReadonlyMap<string, string> | undefined;
+  /** The voters that the lines name, also those without a log or a disk. */
+  readonly peers?: readonly string[] | undefined;
   /** The oldest first. */
   readonly elections: readonly Election[];
   readonly identities?: readonly Identities[];

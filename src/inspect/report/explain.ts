@@ -4,6 +4,7 @@ import { htmlReport } from './html-report.ts';
 import { redact } from './redact.ts';
 import { type GroupReport, hasDisk, type Report } from './report.ts';
 import { traceOf } from './trace.ts';
+import { listMembers } from './unlogged-members.ts';
 import { answersOf, describeEvidence, nameOfGroup, recoveriesOf } from './describe-report.ts';
 
 /** The report as text and as an HTML page, and a Raft trace of each group. */
@@ -49,7 +50,7 @@ function explainOnce(report: Report): Explanation {
   };
 }
 
-/** The changes of one server that never wins would draw a cluster of one node. */
+/** A part of one log can name only some of the members. A picture of fewer than three would probably show a wrong majority. */
 function hasPicture(group: GroupReport): boolean {
-  return hasDisk(group) || group.elections.length > 0 || new Set(group.events.map(({ member }) => member)).size > 1;
+  return hasDisk(group) || new Set(group.events.map(({ member }) => member)).size > 1 || listMembers(group).size >= 3;
 }

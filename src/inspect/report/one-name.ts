@@ -51,6 +51,7 @@ export function withOneName<Group extends Evidence>(
         label: rename(election.label),
         key: election.key ?? (NO_NAME.test(election.label) ? undefined : election.label),
       })),
+      peers: group.peers?.map(rename),
       events: group.events.map((event) => renameMembers(event, rename)),
     })),
     diagnosis: { ...diagnosis, groups: diagnosis.groups.map((group, at) => ({ ...group, ...answer.groups[at] })) },

@@ -49,6 +49,7 @@ export function redact({ system, product, groups, otherSystems, diagnosis, leftO
       label: member(label),
       seen: seen && { ...seen, path: file(seen.path) },
     })),
+    peers: report.peers?.map(member),
     events: report.events.map((event) => ({
       ...event,
       member: member(event.member),

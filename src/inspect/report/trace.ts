@@ -2,6 +2,7 @@ import { OWN_WRITER } from '../../core/check/traces/raft-trace-fields.ts';
 import { commonTimes, compareClocks } from '../facts/clocks.ts';
 import { baseOf, type LogEvent, type MemberDisk, storedMembers } from '../model/evidence.ts';
 import type { GroupReport } from './report.ts';
+import { traceUnlogged } from './unlogged-members.ts';
 
 /** The ring has no room for more, and the ends of the logs are what differs. */
 const MAX_ENTRIES = 200;
@@ -14,19 +15,19 @@ export function traceOf(report: GroupReport): string {
   const { members } = report;
   const events = withoutCopies(report.events);
   const times = commonTimes(events, compareClocks(events));
-  const lines: object[] = events.map(({ member, change, path, line }, at) => ({
+  const unlogged = traceUnlogged(report, events, times);
+  const logged = events.map(({ member, change, path, line }, at) => ({
     time: times[at],
     node: member,
     ...change,
     note: `${path}:${line}`,
   }));
+  const told = [...unlogged, ...logged];
   // After the events, so that a stop at the same time comes last.
-  lines.push(...stopsOf(report, events, times));
-  const endMs = times.reduce((latest, time) => Math.max(latest, time), 0) + 1;
+  const lines: object[] = [...told, ...stopsOf(report, events, times)];
+  const endMs = told.reduce((latest, { time = 0 }) => Math.max(latest, time), 0) + 1;
   const terms = new Map<string, number>();
-  for (const { member, change } of events) {
-    terms.set(member, Math.max(terms.get(member) ?? 0, change.term ?? 0));
-  }
+  for (const { node, term = 0 } of told) terms.set(node, Math.max(terms.get(node) ?? 0, term));
   const disks = storedMembers(members);
   const from = Math.max(1, Math.min(...disks.map(({ disk }) => disk.lastIndex)) - MAX_ENTRIES);
   for (const { label, disk } of disks) {

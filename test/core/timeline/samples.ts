@@ -690,6 +690,7 @@ export const eventBodies: Each<Exclude<EventBody, { type: 'heartbeat-omitted' }>
     { type: 'connections-changed', lost: ['n2', 'n3'] },
     { type: 'connections-changed', lost: [] },
   ],
+  'role-unknown': [{ type: 'role-unknown' }],
   'node-left': [{ type: 'node-left' }],
   note: [{ type: 'note', text: 'saved 3 entries' }],
   'torn-write-dropped': [{ type: 'torn-write-dropped', index: 8 }],

@@ -67,6 +67,7 @@ it('a timeline has events of all types, and each keeps all of its fields', () =>
     'lease-shortened',
     'stream-changed',
     'connections-changed',
+    'role-unknown',
     'note',
   ]);
 });

@@ -22,7 +22,7 @@ const whole = v.pipe(
 );
 const entrySchema = v.object({ term: whole, command: v.optional(v.unknown()) }, object);
 const entries = v.array(entrySchema, 'must be a list');
-const roles = ['follower', 'candidate', 'leader'] as const;
+const roles = ['follower', 'candidate', 'leader', 'unknown'] as const;
 
 /** An array can have 2^32 - 1 places, and entries follow. */
 const MAX_FIRST_INDEX = 4_000_000_000;

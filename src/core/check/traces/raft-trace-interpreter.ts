@@ -1,5 +1,5 @@
 import { majorityOf } from '../../base/majority.ts';
-import { configurationOf, type Entry, type NodeId, type Role } from '../../raft/types.ts';
+import { configurationOf, type Entry, type NodeId } from '../../raft/types.ts';
 import type { Action } from '../../run/action.ts';
 import type { AnyMessage, EventBody, TimelineEvent } from '../../timeline/events/event.ts';
 import { defaultRunConfig } from '../../run/run.ts';
@@ -18,7 +18,7 @@ interface TracedNode {
   isRunning: boolean;
   term: number;
   termSinceUs: number;
-  role: Role;
+  role: NonNullable<TraceLine['role']>;
   vote: NodeId | undefined;
   readonly log: Entry[];
   /**
@@ -48,6 +48,8 @@ export class TraceInterpreter {
   readonly #sent = new Map<string, SentLine>();
   /** When each message was received, microseconds. */
   readonly #received = new Map<string, number>();
+  /** The names of the nodes whose role is unknown at some time. */
+  readonly #unlogged = new Set<string>();
   /** The entries that a node has committed, from which a snapshot was made. */
   readonly #committed: Entry[] = [];
   /** The node that was last elected in the highest term. */
@@ -67,6 +69,7 @@ export class TraceInterpreter {
     this.#named = nameNodes(mentioned, lines[0]?.number ?? 1);
     for (const line of lines) {
       if (line.receive !== undefined) this.#received.set(line.receive, line.atUs);
+      if (line.role === 'unknown') this.#unlogged.add(line.node);
     }
   }
 
@@ -185,7 +188,7 @@ export class TraceInterpreter {
     if (claimedRole === 'leader' && (isNewTerm || node.role !== 'leader')) this.#elect(node, term);
     else if (role === 'follower' && (node.role !== 'follower' || term < node.term)) {
       this.#emit(node.id, { type: 'became-follower', term, leader: undefined, rule: 'higher-term' });
-    }
+    } else if (role === 'unknown' && node.role !== 'unknown') this.#emit(node.id, { type: 'role-unknown' });
     Object.assign(node, { role, term });
   }
 
@@ -306,8 +309,8 @@ export class TraceInterpreter {
       this.#backwards += 1;
       return;
     }
-    // A trace without receipts says nothing about when messages arrive, or whether they do.
-    const isUntold = this.#received.size === 0;
+    // Without the receipts of a node, the trace says nothing about when its messages arrive, or whether they do.
+    const isUntold = this.#received.size === 0 || (receivedUs === undefined && this.#unlogged.has(send.to));
     const dueUs = isUntold ? this.#nowUs : (receivedUs ?? this.#nowUs + LOST_AFTER_US);
     const delivery = receivedUs === undefined && !isUntold ? 'lost' : 'sent';
     const flight = { messageId: send.id, to, dueUs, delivery, isDuplicate: false, message } as const;

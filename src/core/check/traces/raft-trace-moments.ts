@@ -1,4 +1,4 @@
-import type { Entry, NodeId, Role } from '../../raft/types.ts';
+import type { Entry, NodeId } from '../../raft/types.ts';
 import { entryOf, isSame } from './raft-trace-conversion.ts';
 import type { LogChange, TraceLine } from './raft-trace-fields.ts';
 
@@ -13,7 +13,7 @@ interface NodeState {
   readonly id: NodeId;
   readonly term: number;
   readonly termSinceUs: number;
-  readonly role: Role;
+  readonly role: NonNullable<TraceLine['role']>;
   readonly vote: NodeId | undefined;
   readonly log: readonly Entry[];
 }

@@ -54,7 +54,9 @@ const election = {
   },
   'became-leader': ({ term, peers }, node, _, before) => {
     const candidate = before?.nodes[node];
-    if (candidate === undefined) return `${node} becomes the leader of term ${term}`;
+    if (candidate === undefined || candidate.isRoleUnknown === true) {
+      return `${node} becomes the leader of term ${term}`;
+    }
     const votes = Object.values(candidate.votes).filter(Boolean).length;
     const { voters, outgoing } = candidate.configuration;
     // If the configuration is unknown, all members count as voters.
@@ -220,6 +222,7 @@ const fault = {
       live: `${node} is in sight: its events arrive on time`,
       lost: `${node} is out of sight: the page lacks its next events`,
     })[state],
+  'role-unknown': (_, node) => `${node} has an unknown role`,
   'node-left': (_, node) => `${node} has left the cluster`,
   'state-report': ({ report: { role, term, base, entries, commitIndex } }, node) => {
     const lastIndex = base.index + entries.length;

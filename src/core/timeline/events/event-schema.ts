@@ -235,6 +235,7 @@ const host = {
   note: of('note', { text: anyText }),
   'connections-changed': of('connections-changed', { lost: v.array(nodeName) }),
   'stream-changed': of('stream-changed', { state: v.picklist(['late', 'live', 'lost']) }),
+  'role-unknown': of('role-unknown', {}),
   'node-left': of('node-left', {}),
   'torn-write-dropped': of('torn-write-dropped', { index: whole }),
   'request-forwarded': of('request-forwarded', { requestId: shortName, client: actorName, to: nodeName, rule }),

@@ -95,6 +95,8 @@ export type HostEvent =
     }
   /** A text that another program wrote into its trace. It changes nothing. */
   | { readonly type: 'note'; readonly text: string }
+  /** A trace does not tell the role of this node, until the node next starts or changes its role. It may lead. */
+  | { readonly type: 'role-unknown' }
   /** Takes the index of a heartbeat that the archive lacks, while the screen shows that time. No file has it. */
   | { readonly type: 'heartbeat-omitted' }
   /** A node in a browser tab left the real cluster. */

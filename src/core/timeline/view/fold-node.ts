@@ -29,7 +29,13 @@ export type NodeEvent =
       HostEvent,
       {
         readonly type:
-          'disk-write-started' | 'applied' | 'store-restored' | 'clock-changed' | 'read-answered' | 'state-report';
+          | 'role-unknown'
+          | 'disk-write-started'
+          | 'applied'
+          | 'store-restored'
+          | 'clock-changed'
+          | 'read-answered'
+          | 'state-report';
       }
     >;
 
@@ -102,6 +108,13 @@ export function completeSilentWrite(node: NodeDraft, draft: Draft): void {
 type NodeEventByType = { readonly [Event in NodeEvent as Event['type']]: Event };
 type NodeFold<Event> = (node: NodeDraft, event: Event, draft: Draft) => void;
 
+const roleEvents: ReadonlySet<NodeEvent['type']> = new Set([
+  'started',
+  'became-follower',
+  'became-candidate',
+  'became-leader',
+]);
+
 export function foldNodeEvent<Type extends NodeEvent['type']>(
   draft: Draft,
   actor: ActorId,
@@ -115,6 +128,7 @@ export function foldNodeEvent<Type extends NodeEvent['type']>(
   const node = foldInto && nodeDraft(draft, actor);
   if (node === undefined) return;
   const { term } = node;
+  if (node.isRoleUnknown === true && roleEvents.has(type)) node.isRoleUnknown = false;
   foldInto?.(node, event, draft);
   if (node.term !== term) colorTerms(draft, [node.term], term);
   const last = Math.min(node.commitIndex, lastIndexOf(node));
@@ -196,6 +210,7 @@ function listLoggedTerms(node: NodeView): readonly number[] {
 /** For each type of event how it changes its node; undefined if it changes nothing. */
 const nodeFolds: { readonly [Type in NodeEvent['type']]: NodeFold<NodeEventByType[Type]> | undefined } = {
   started: foldStarted,
+  'role-unknown': (node) => Object.assign(node, volatileState, { isRoleUnknown: true }),
   'timer-set': (node, { deadlineUs }, { atUs }) => {
     node.deadlineUs = deadlineUs;
     node.timerSetUs = atUs;

@@ -37,6 +37,7 @@ export const leadershipEvents: ReadonlySet<TimelineEvent['event']['type']> = new
   'term-advanced',
   'configuration-changed',
   'stream-changed',
+  'role-unknown',
 ]);
 
 /** Updates what the view says about leaders, after the event was folded in. `before` is the world before it. */

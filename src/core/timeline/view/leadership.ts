@@ -63,6 +63,7 @@ export function findLeadership(view: Pick<View, 'nodes' | 'world' | 'sabotages' 
   }
   const mayLead = (one: NodeId): boolean => reachesQuorum(one, (id) => isHidden(id) || view.nodes[id]?.leader === one);
   if (known.some((id) => isHidden(id) && isElectable(id) && mayLead(id))) return 'unknown';
+  if (known.some((id) => view.nodes[id]?.isRoleUnknown === true && isElectable(id))) return 'unknown';
   const campaigns = (id: NodeId): boolean => !isHidden(id) && view.nodes[id]?.role.endsWith('candidate') === true;
   return known.some((id) => campaigns(id) && isElectable(id)) ? 'electing' : 'waiting';
 }

@@ -278,6 +278,10 @@ export class Outline {
       case 'became-leader':
         this.#change(actor, atUs, { role: 'leader', term: event.term }, index);
         return;
+      // Term 0 has no hue.
+      case 'role-unknown':
+        this.#change(actor, atUs, { role: 'follower', term: 0 });
+        return;
       case 'halted':
         this.#change(actor, atUs, { status: 'halted' });
         return;

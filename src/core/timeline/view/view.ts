@@ -127,6 +127,8 @@ export const MAX_MESSAGES = 8_192;
 export interface NodeView {
   readonly id: NodeId;
   readonly role: Role;
+  /** The file does not tell its role at this moment. `role` is then that of a follower. */
+  readonly isRoleUnknown?: boolean;
   /** The role that a later term has ended, until the event `became-follower` tells of it. */
   readonly formerRole?: Role | undefined;
   readonly term: number;

@@ -11,12 +11,14 @@ import {
 import { factsIn, ownNamesIn } from '../facts-in.ts';
 import type { FactsByLine } from '../read-facts.ts';
 import { listLeaders } from './list-leaders.ts';
+import { listPeers } from './list-peers.ts';
 import { MemberHistory, type News } from './member-history.ts';
 
 /** The history of one Raft group. Several members can tell of the same election. */
 interface History {
   readonly elections: readonly Election[];
   readonly events: readonly LogEvent[];
+  readonly peers: readonly string[];
 }
 
 /** How the logs of a system differ from those of others. */
@@ -58,6 +60,7 @@ export function readHistory(logs: readonly LogFile[], facts: FactsByLine, option
       told.flatMap(({ events }) => events),
       told.flatMap(({ requests }) => requests),
     ),
+    peers: listPeers(sources, facts, labelOf, options.isById === true),
   };
 }
 
@@ -65,8 +68,10 @@ export function readHistory(logs: readonly LogFile[], facts: FactsByLine, option
 export function readLogsOnly({ logs, facts }: EvidenceFiles): readonly Evidence[] {
   // The name of a single file tells nothing about its server.
   const writerOf = (log: LogFile): string => (logs.length === 1 ? ownNamesIn(log, facts).name : undefined) ?? log.label;
-  const { elections, events } = readHistory(logs, facts, { writerOf, stopsAtOnce: true });
-  return elections.length + events.length === 0 ? [] : [{ members: [], elections: listLeaders(elections), events }];
+  const { elections, events, peers } = readHistory(logs, facts, { writerOf, stopsAtOnce: true });
+  return elections.length + events.length === 0
+    ? []
+    : [{ members: [], elections: listLeaders(elections), events, peers }];
 }
 
 interface Context extends HistoryOptions {

@@ -129,7 +129,7 @@ function read({ files, logs, facts }: EvidenceFiles): readonly Evidence[] {
       }
     }
   }
-  const { elections, events } = readHistory(logs, facts, {
+  const { elections, events, peers } = readHistory(logs, facts, {
     writerOf: (log) => ownNamesIn(log, facts).id ?? log.label,
     isById: true,
   });
@@ -173,6 +173,7 @@ function read({ files, logs, facts }: EvidenceFiles): readonly Evidence[] {
       winnersOf(disks.filter((disk) => disk.cluster === cluster)),
       labelFor,
     ),
+    peers: clusters.length < 2 ? peers.map(nodeFor) : [],
     events: events.filter(({ member }) => clusterOf(member) === cluster).map((event) => renameMembers(event, nodeFor)),
   });
   if (clusters.length < 2) return [evidenceOf(clusters[0])];

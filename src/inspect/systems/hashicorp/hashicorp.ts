@@ -39,7 +39,7 @@ function read({ files, logs, facts }: EvidenceFiles): readonly Evidence[] {
   const names = new Map<string, string | undefined>();
   for (const log of logs) names.set(log.label, ownNamesIn(log, facts).name ?? names.get(log.label));
   const nameOf = (label: string): string => names.get(label) ?? label;
-  const { elections, events } = readHistory(logs, facts, { writerOf: ({ label }) => nameOf(label) });
+  const { elections, events, peers } = readHistory(logs, facts, { writerOf: ({ label }) => nameOf(label) });
   const disks = files.flatMap((file) => {
     const disk = readDisk(file, files);
     return disk === undefined ? [] : [{ path: file.path, disk }];
@@ -48,6 +48,12 @@ function read({ files, logs, facts }: EvidenceFiles): readonly Evidence[] {
   if (elections.length + events.length + disks.length === 0) return [];
   const members = disks.map(({ path, disk }) => ({ label: nameOf(labelFor(path)), disk }));
   return [
-    { members, elections: listLeaders(elections), events, product: files.some(isVaultData) ? 'vault' : undefined },
+    {
+      members,
+      elections: listLeaders(elections),
+      events,
+      peers,
+      product: files.some(isVaultData) ? 'vault' : undefined,
+    },
   ];
 }

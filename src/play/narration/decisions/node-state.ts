@@ -47,7 +47,7 @@ export function readNodeState(
   { origin, invariants, isPartial = false }: Provenance,
 ): NodeState {
   const node = view.nodes[id];
-  if (node === undefined || isOutOfSight(view, id) || invariants?.length === 0) {
+  if (node === undefined || node.isRoleUnknown === true || isOutOfSight(view, id) || invariants?.length === 0) {
     return { disk: unknownDisk, memory: unknownMemory };
   }
   const isOurs = origin === 'simulator' || (origin === 'real' && node.diskId !== undefined);

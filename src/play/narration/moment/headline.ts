@@ -18,6 +18,7 @@ import { tallyVotes } from './node-status.ts';
 import { nameProblem } from './problem-words.ts';
 import { tellTask } from './task-words.ts';
 import { findUnheardLeader } from './unheard-leader.ts';
+import { tellUnknownRoles } from './unknown-roles.ts';
 import { nameViolation } from './violation-words.ts';
 import { countWord } from '../names/node-names.ts';
 import { isConnectionLost, isSilentLeader } from '../../../core/timeline/view/outside-faults.ts';
@@ -71,6 +72,13 @@ function describeState(narrated: Narrated): HeadlineText {
   // The line below a problem does not wrap, and its count of voters would hold for only some nodes.
   if (named !== undefined) return say(named[0], isDisputed ? DISAGREEMENT : named[1], true);
   const leader = leaders.find(({ state }) => state === 'working');
+  const untold = tellUnknownRoles(view);
+  if (untold !== undefined && leaders.length === 0) {
+    return say(findCandidates(context).length > 0 ? 'Electing a leader' : 'No leader is known', untold);
+  }
+  if (untold !== undefined && leader !== undefined && leaders.length === 1) {
+    return say(`${leader.id} is the leader`, `Term ${leader.term}. ${untold}`);
+  }
   const text =
     leader === undefined ? describeLeaderless(context, account, name) : describeLeader(context, account, leader, name);
   return isDisputed && !text.isBroken ? { ...text, detail: `${text.detail} ${DISAGREEMENT}` } : text;

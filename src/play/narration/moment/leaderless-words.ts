@@ -11,6 +11,7 @@ import { NO_CAMPAIGN } from '../words/action-effects.ts';
 import { explainRefusals } from '../words/election-words.ts';
 import { cite } from '../words/rules.ts';
 import type { Line, Now } from '../words/wording.ts';
+import { tellUnknownRoles } from './unknown-roles.ts';
 import { isSilentLeader } from '../../../core/timeline/view/outside-faults.ts';
 
 /** The caption while no leader has a majority, and no election has news. */
@@ -25,6 +26,8 @@ export function tellLeaderless(context: Now): Line {
       why: [...refusals, ...cite(context, 'majority')],
     };
   }
+  const untold = tellUnknownRoles(view);
+  if (untold !== undefined) return { text: untold, why: [] };
   const isManual = view.world.manualElections === true;
   const next = isManual ? 'so the nodes wait for you to start an election' : 'so the nodes wait for a timer to run out';
   const why = isManual

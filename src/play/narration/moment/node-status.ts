@@ -17,11 +17,12 @@ import type { Detail } from '../names/story-terms.ts';
 import { tallyVoters } from '../../../core/timeline/view/quorum.ts';
 
 /** The role of a node that runs, or why it does not run. */
-type NodeStatus = 'leader' | 'candidate' | 'pre-candidate' | 'follower' | 'paused' | 'down' | 'halted';
+type NodeStatus = 'leader' | 'candidate' | 'pre-candidate' | 'follower' | 'unknown' | 'paused' | 'down' | 'halted';
 
 export function statusOf(node: NodeView, machine: Machine | undefined): NodeStatus {
   if (node.halted !== undefined) return 'halted';
   if (machine === undefined || machine.status === 'down') return 'down';
+  if (node.isRoleUnknown === true) return 'unknown';
   return machine.status === 'paused' ? 'paused' : node.role;
 }
 
@@ -47,7 +48,7 @@ export function nodeLabel(
     node.id,
     hide.includes('roles') || hide.includes('terms') ? shownStatusOf(node, machine, hide) : roleText(node, machine),
     membershipWord(membership),
-    hide.includes('commits') ? undefined : `commit index ${node.commitIndex}`,
+    hide.includes('commits') || node.isRoleUnknown === true ? undefined : `commit index ${node.commitIndex}`,
     driftPpm === 0 ? undefined : `its clock ${shownDrift(driftPpm)}`,
   ];
   return parts.filter((part) => part !== undefined).join(', ');
@@ -57,6 +58,8 @@ export function nodeLabel(
 export function roleText(node: NodeView, machine: Machine | undefined): string {
   const role = node.role === 'leader' ? `leader of term ${node.term}` : `${node.role} in term ${node.term}`;
   switch (statusOf(node, machine)) {
+    case 'unknown':
+      return 'role unknown';
     case 'halted':
       return `halted in term ${node.term}`;
     case 'down':

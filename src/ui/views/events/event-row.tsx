@@ -92,6 +92,7 @@ const icons: Partial<Readonly<Record<EventBody['type'], LucideIcon>>> = {
   'commit-advanced': Lock,
   'request-ended': CircleCheck,
   note: Dot,
+  'role-unknown': Dot,
 };
 
 function isFailure(event: EventBody): boolean {

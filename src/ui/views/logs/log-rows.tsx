@@ -86,7 +86,7 @@ const LogRow = memo(function LogRow(props: LogRowProps) {
   const { node, drawing, isGone, leaderTerm, matchIndex = 0, nextIndex, state } = props;
   const { columns, hues } = drawing;
   const { hide } = useEmphasis();
-  const isUnheard = usePlayground((playground) => wasNeverHeard(playground, node.id));
+  const isUnheard = usePlayground((playground) => wasNeverHeard(playground, node.id)) || node.isRoleUnknown === true;
   const leaderColor = leaderTerm === undefined ? undefined : termColor(leaderTerm, hues);
   return (
     <div className={isGone || props.status === 'down' ? 'log-row down' : 'log-row'} role="row" data-node={node.id}>
@@ -98,7 +98,7 @@ const LogRow = memo(function LogRow(props: LogRowProps) {
       )}
       {drawing.commitPx > 0 && (
         <div className="log-commits" aria-hidden="true">
-          {props.status === 'down' ? '–' : node.commitIndex}
+          {props.status === 'down' || isUnheard ? '–' : node.commitIndex}
         </div>
       )}
       <div className="log-window">
@@ -139,14 +139,15 @@ function LogName(props: LogRowProps & { readonly isUnheard: boolean }) {
   const hide = useHiddenDetails();
   const isLost = usePlayground((playground) => isUnreachable(playground, node.id));
   const device = usePlayground(({ clock }) => findDeviceName(clock, node.id));
-  const absence = isGone ? 'removed' : isLost ? 'unreachable' : status === 'up' ? undefined : status;
+  const state = node.isRoleUnknown === true ? 'unknown' : status === 'up' ? undefined : status;
+  const absence = isGone ? 'removed' : isLost ? 'unreachable' : state;
   const facts = [
-    isGone || isLost || hide.includes('roles') ? absence : roleWord(node.role, status),
+    isGone || isLost || state === 'unknown' || hide.includes('roles') ? absence : roleWord(node.role, status),
     isGone && (isLost ? 'unreachable' : status !== 'up' && status),
     pending && describePending(pending),
     !isUnheard && !hide.includes('terms') && `term ${node.term}`,
     !isUnheard && pluralize(lastIndexOf(node), 'entry', 'entries'),
-    status !== 'down' && !hide.includes('commits') && `${node.commitIndex} committed`,
+    status !== 'down' && !isUnheard && !hide.includes('commits') && `${node.commitIndex} committed`,
   ];
   return (
     <div

@@ -55,8 +55,8 @@ interface NodeMarkProps {
 /** Returns a function that gives the role, the term and the votes of a node at the moment shown, as one text. */
 function outlookOf(id: NodeId): (playground: Playground) => string {
   return ({ view, cursor }) => {
-    const { role, term, votes, halted } = view.nodes[id] ?? {};
-    return `${cursor} ${role} ${term} ${halted} ${role === 'follower' ? '' : Object.values(votes ?? {}).join()}`;
+    const { role, term, votes, halted, isRoleUnknown } = view.nodes[id] ?? {};
+    return `${cursor} ${role} ${term} ${halted} ${isRoleUnknown} ${role === 'follower' ? '' : Object.values(votes ?? {}).join()}`;
   };
 }
 
@@ -96,7 +96,9 @@ export const NodeMark = memo(function NodeMark({ layout, place, isTabStop, isPic
   });
   const selected = usePlayground((playground) => (counted === undefined ? undefined : findSelectedNode(playground)));
   const isUnheard = usePlayground((playground) => wasNeverHeard(playground, id));
-  const hue = usePlayground(({ view }) => termColor(node?.term ?? 0, view.termHues));
+  const hue = usePlayground(({ view }) =>
+    termColor(node?.isRoleUnknown === true ? 0 : (node?.term ?? 0), view.termHues),
+  );
   const config = usePlayground((playground) => playground.config);
   const silence = usePlayground((playground) => describeSilence(playground, id));
   const device = usePlayground(({ clock }) => findDevice(clock, id));
@@ -176,7 +178,7 @@ export const NodeMark = memo(function NodeMark({ layout, place, isTabStop, isPic
         hasSymbol={radius >= (layout.isGuided || layout.signs !== undefined ? 15 : 18)}
         symbol={silence === undefined ? symbol : 'unreachable'}
       />
-      {radius >= MIN_TERM_RADIUS && !hide.includes('terms') && !isUnheard && (
+      {radius >= MIN_TERM_RADIUS && !hide.includes('terms') && !isUnheard && status !== 'unknown' && (
         <TermBadge term={node.term} radius={radius} hasWord={hasTermWord(layout)} />
       )}
       <RimMarks node={node} machine={machine} isNewDisk={membership === 'new-disk'} radius={radius} />

@@ -1,0 +1,60 @@
+import { readFileSync } from 'node:fs';
+import { gunzipSync } from 'node:zlib';
+import { expect, it } from 'vitest';
+import { readTrace } from '../../src/core/check/traces/read-content.ts';
+import { nodesOf } from '../../src/core/timeline/view/selectors.ts';
+import { Timeline } from '../../src/core/timeline/timeline.ts';
+import { memoryFile } from '../../src/inspect/model/evidence.ts';
+import { explain } from '../../src/inspect/report/explain.ts';
+import { readEvidence } from '../../src/inspect/report/report.ts';
+import { roleText } from '../../src/play/narration/moment/node-status.ts';
+import { fixtures } from './sample-files.ts';
+
+/** One member of three. It follows n1 in term 2, wins term 3, and follows n1 again in term 4. */
+const log = gunzipSync(readFileSync(`${fixtures}etcd/leader-killed-3.5.30/n3.log.gz`))
+  .toString()
+  .split('\n');
+const lineOf = (words: string): number => log.findIndex((line) => line.includes(words));
+const stepDown = lineOf('with higher term from 1c193d8936c737fd [term: 4]');
+
+function draw(lines: readonly string[]) {
+  const report = readEvidence([memoryFile('n3.log', new TextEncoder().encode(lines.join('\n')))]);
+  const [group] = report === undefined ? [] : explain(report).groups;
+  const read = readTrace(group?.trace ?? '');
+  if (read === undefined || 'error' in read) throw new Error(read?.error);
+  const timeline = new Timeline(read.trace.config);
+  timeline.append(read.trace.events);
+  const { view } = timeline;
+  const roles = nodesOf(view).map((node) => roleText(node, view.world.machines[node.id]));
+  const lost = read.trace.events.filter(({ event }) => event.type === 'message-sent' && event.delivery === 'lost');
+  return { lost, hasPicture: group?.hasPicture, roles, leadership: view.leadership.state };
+}
+
+it('a leader of which the log has only heard is drawn as the leader, and the third member as unknown', () => {
+  expect(draw(log)).toEqual({
+    lost: [],
+    hasPicture: true,
+    roles: ['leader of term 4', 'role unknown', 'follower in term 4'],
+    leadership: 'leader',
+  });
+});
+
+it('such a leader is unknown again once a later term has begun', () => {
+  expect(draw(log.slice(0, stepDown)).roles).toEqual(['role unknown', 'role unknown', 'leader of term 3']);
+});
+
+it('the cluster is not drawn as leaderless while an unknown member can lead', () => {
+  expect(draw(log.slice(0, stepDown + 2)).leadership).toBe('unknown');
+});
+
+it.each([
+  ['begins with a vote', log.slice(lineOf('received MsgVoteResp from 74699b8b25d1b88a at term 3'), stepDown)],
+  [
+    'lacks the requests for votes',
+    log
+      .slice(lineOf('is starting a new election at term 2'), stepDown)
+      .filter((line) => !line.includes('sent MsgVote')),
+  ],
+])('all three members count if a part of the log %s', (_, lines) => {
+  expect(draw(lines).roles.toSorted()).toEqual(['leader of term 3', 'role unknown', 'role unknown']);
+});
