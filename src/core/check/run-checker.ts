@@ -1,6 +1,8 @@
 import type { RecordedFailure } from '../timeline/describe/recorded-failure.ts';
 import type { TimelineEvent } from '../timeline/events/event.ts';
 import { hasAllRequests, type Provenance } from '../timeline/export/provenance.ts';
+import { isStaleRead, MissedWrites } from '../timeline/requests/stale-reads.ts';
+import type { Operation } from '../kv/command.ts';
 import type { RunConfig } from '../run/run.ts';
 import type { Timeline } from '../timeline/timeline.ts';
 import {
@@ -51,10 +53,7 @@ export function provenanceOf({ real, file, program }: RunOrigin): CheckedProvena
 
 /** Skips stale reads, because they promise nothing. */
 export function createClientChecker({ reads }: RunConfig): LinearizabilityChecker {
-  return new LinearizabilityChecker(
-    LIVE_LIMITS,
-    (operation) => operation.type !== 'get' || (operation.mode ?? reads) !== 'stale',
-  );
+  return new LinearizabilityChecker(LIVE_LIMITS, (operation) => !isStaleRead(operation, reads));
 }
 
 export interface RunReport {
@@ -69,9 +68,20 @@ export interface RunReport {
   readonly verdict: LinearizabilityVerdict;
   /** The operation that no order explains. Its moments are indexes of the timeline. */
   readonly culprit: HistoryOperation | undefined;
-  /** The number of requests that ended. */
+  /** The number of ended requests that the verdict covers. */
   readonly ended: number;
+  readonly staleReads: StaleReads;
 }
+
+/** The reads that the verdict leaves out. */
+export interface StaleReads {
+  readonly count: number;
+  /** How many of them missed a write that was acknowledged before they began. */
+  readonly outdated: number;
+  readonly lastMissed: Operation | undefined;
+}
+
+const noStaleReads: StaleReads = { count: 0, outdated: 0, lastMissed: undefined };
 
 /**
  * Checks the invariants and the linearizability of one run as its timeline grows. Events that came earlier are checked a slice at
@@ -92,7 +102,8 @@ export class RunChecker {
   #clients: LinearizabilityChecker;
   #verdict: LinearizabilityVerdict = { type: 'linearizable', configurations: 0 };
   #culprit: HistoryOperation | undefined;
-  #ended = 0;
+  readonly #missedWrites = new MissedWrites();
+  #staleReads = noStaleReads;
   #judged = 0;
   #atUs = 0;
 
@@ -122,7 +133,8 @@ export class RunChecker {
       violation: this.#invariants.violation,
       verdict: this.#verdict,
       culprit: this.#culprit,
-      ended: this.#ended,
+      ended: this.#clients.history.ended,
+      staleReads: this.#staleReads,
     };
   }
 
@@ -170,8 +182,9 @@ export class RunChecker {
 
   /** Checks the linearizability of the clients' history if a request has ended since the last call. */
   judge(): void {
-    if (!this.#canJudgeClients || this.#ended === this.#judged) return;
-    this.#judged = this.#ended;
+    const { ended } = this.#clients.history;
+    if (!this.#canJudgeClients || ended === this.#judged) return;
+    this.#judged = ended;
     this.#verdict = this.#clients.verdict();
     if (this.#verdict.type !== 'not-linearizable' || this.#culprit !== undefined) return;
     this.#culprit = this.#clients.explain()?.culprit;
@@ -216,15 +229,26 @@ export class RunChecker {
     if (violation !== undefined) {
       this.#mark(this.#next - 1, event.atUs, invariantCatalog[violation.invariant].title, violation.description);
     }
-    if (this.#canJudgeClients) this.#clients.see(event);
-    if (event.event.type === 'request-ended') this.#ended += 1;
+    if (!this.#canJudgeClients) return;
+    this.#clients.see(event);
+    this.#countStaleRead(event);
+  }
+
+  #countStaleRead(timed: TimelineEvent): void {
+    const { event } = timed;
+    const before = this.#staleReads;
+    const missed = this.#missedWrites.see(timed);
+    if (missed !== undefined) this.#staleReads = { ...before, outdated: before.outdated + 1, lastMissed: missed };
+    else if (event.type === 'request-submitted' && isStaleRead(event.operation, this.#config.reads)) {
+      this.#staleReads = { ...before, count: before.count + 1 };
+    }
   }
 
   /** The timeline has dropped events that were not checked yet. */
   #restart(): void {
     this.#from = this.#timeline.first;
     this.#seen = 0;
-    this.#ended = 0;
+    this.#staleReads = noStaleReads;
     this.#judged = 0;
     // A checker that has missed events would report violations that are none, so it only keeps what it has found.
     if (this.violations.length === 0) this.#invariants = this.#createInvariantChecker();

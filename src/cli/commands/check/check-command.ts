@@ -36,6 +36,7 @@ import { InvariantChecker } from '../../../core/check/invariants/invariant-check
 import { RealInvariantChecker } from '../../../core/check/invariants/real-invariant-checker.ts';
 import type { TimelineEvent } from '../../../core/timeline/events/event.ts';
 import { PARTIAL_HISTORY } from '../../../core/timeline/export/history.ts';
+import { isStaleRead } from '../../../core/timeline/requests/stale-reads.ts';
 import { hasAllRequests } from '../../../core/timeline/export/provenance.ts';
 import type { NodeId } from '../../../core/raft/types.ts';
 import { describeRecordedFailure, type RecordedFailure } from '../../../core/timeline/describe/recorded-failure.ts';
@@ -359,10 +360,7 @@ function checkRecording(recording: Recording, options: OutputOptions, terminal: 
     recording.origin === 'real'
       ? new RealInvariantChecker(config, 0, invariants)
       : new InvariantChecker(config, { only: invariants, isPartial });
-  const clients = new LinearizabilityChecker(
-    undefined,
-    (operation) => operation.type !== 'get' || (operation.mode ?? config.reads) !== 'stale',
-  );
+  const clients = new LinearizabilityChecker(undefined, (operation) => !isStaleRead(operation, config.reads));
   let events = 0;
   let crash = '';
   for (const part of recording.events) {

@@ -171,6 +171,7 @@ export class TimelineHistory {
   readonly #includes: (operation: Operation) => boolean;
   #events = 0;
   #missed = 0;
+  #ended = 0;
 
   /** `includes` selects the operations to record: stale reads, for example, need not be linearizable. */
   constructor(includes: (operation: Operation) => boolean = () => true) {
@@ -180,6 +181,11 @@ export class TimelineHistory {
   /** The number of requests that were not recorded because there were too many. */
   get missed(): number {
     return this.#missed;
+  }
+
+  /** The number of recorded requests that have ended, with those that are forgotten. */
+  get ended(): number {
+    return this.#ended;
   }
 
   /** The number of requests that are remembered. */
@@ -200,6 +206,7 @@ export class TimelineHistory {
     const request = this.#requests.get(event.requestId);
     if (request === undefined) return undefined;
     request.hasEnded = true;
+    this.#ended += 1;
     request.outcome = outcomeOf(request.operation, event.outcome);
     if (request.outcome.type !== 'unknown') request.returnedAt = time;
     return request.operation.key;

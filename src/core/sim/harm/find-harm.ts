@@ -1,4 +1,5 @@
 import type { AppliedEntry, ClientRequest, Harm, HarmFacts, RunResult, Stall } from '../../check/harm/harm.ts';
+import { isStaleRead } from '../../timeline/requests/stale-reads.ts';
 import type { Violation } from '../../check/invariants/invariant-catalog.ts';
 import { InvariantChecker } from '../../check/invariants/invariant-checker.ts';
 import { type EventOf, isSameEntry, TrackedCluster } from '../../check/invariants/tracked-cluster.ts';
@@ -71,10 +72,7 @@ class HarmWatcher {
     this.#goal = goalOf(run);
     this.#progress = this.#goal && new ProgressChecker(this.#goal);
     // Stale reads promise nothing.
-    this.#history = new LinearizabilityChecker(
-      SEARCH_LIMITS,
-      (operation) => operation.type !== 'get' || (operation.mode ?? run.config.reads) !== 'stale',
-    );
+    this.#history = new LinearizabilityChecker(SEARCH_LIMITS, (operation) => !isStaleRead(operation, run.config.reads));
   }
 
   get isDone(): boolean {

@@ -1,4 +1,5 @@
 import type { RequestOutcome } from '../../kv/client-message.ts';
+import { isStaleRead } from '../requests/stale-reads.ts';
 import type { Operation } from '../../kv/command.ts';
 import type { ActorId, TimelineEvent } from '../events/event.ts';
 import type { RunConfig } from '../../run/run.ts';
@@ -82,7 +83,7 @@ class HistoryWriter {
   lineOf({ actor, atUs, event }: TimelineEvent): string {
     if (event.type === 'request-submitted') {
       const { operation, requestId } = event;
-      if (operation.type === 'get' && (operation.mode ?? this.#config.reads) === 'stale') {
+      if (isStaleRead(operation, this.#config.reads)) {
         this.stale += 1;
         return '';
       }

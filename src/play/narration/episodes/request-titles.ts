@@ -15,6 +15,14 @@ export function nameRequests(episode: Episode): readonly TimedClause[] {
     facts,
     otherWrites,
   } = episode;
+  const [read] =
+    done.all === 1 && sent.all + otherWrites.all === 0
+      ? listFacts(facts, 'outcome').filter(({ missed }) => missed)
+      : [];
+  if (read?.missed !== undefined) {
+    const clause = namedClause(`${nameRequest(read.operation)} is stale, and misses ${nameRequest(read.missed)}`);
+    return [{ clause, atUs: done.lastUs }];
+  }
   const areFew = done.all + sent.all <= MAX_NAMED_REQUESTS;
   const name = (group: RequestGroup, verb: string): readonly TimedClause[] => {
     if (group.all === 0) return [];

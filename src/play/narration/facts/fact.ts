@@ -251,6 +251,8 @@ export type RequestFact = { readonly requestId: string; readonly operation: Oper
       readonly isOverwritten: boolean;
       /** It failed, because its session had expired when its entry was applied. */
       readonly isExpired?: true;
+      /** The write that this stale read has missed, although it was acknowledged before the read began. */
+      readonly missed?: Operation;
     }
 );
 
@@ -267,5 +269,6 @@ export function listFacts<Type extends Fact['type']>(facts: readonly Fact[], typ
 
 /** Returns true for the steps that any request takes. Among many requests they are not worth telling. */
 export function isRoutine(fact: Fact): boolean {
+  if (fact.type === 'outcome') return fact.missed === undefined;
   return 'requestId' in fact && fact.type !== 'overwrite' && fact.type !== 'late-commit' && fact.type !== 'overtaking';
 }

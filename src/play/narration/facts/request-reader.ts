@@ -1,5 +1,5 @@
 import type { Setback } from '../../../core/kv/attempt-result.ts';
-import { isSentOnce } from '../../../core/kv/command.ts';
+import { isSentOnce, type Operation } from '../../../core/kv/command.ts';
 import { runningAmong } from '../../cluster-state/network.ts';
 import type { HostEvent } from '../../../core/timeline/events/event.ts';
 import type { Origin } from '../../../core/timeline/events/origin.ts';
@@ -8,6 +8,7 @@ import type { EntryListener } from '../../../core/timeline/requests/entry-tracke
 import { ReplyWatcher } from '../../../core/timeline/requests/reply-watcher.ts';
 import { RequestIndex } from '../../../core/timeline/requests/request-index.ts';
 import { isOverwritten, type RequestEnd, type RequestLife } from '../../../core/timeline/requests/request-life.ts';
+import { MissedWrites } from '../../../core/timeline/requests/stale-reads.ts';
 import { isLoadClient } from '../../../core/run/load.ts';
 import type { View } from '../../../core/timeline/view/view.ts';
 import type { Commit, FactOf, NoteFact } from './fact.ts';
@@ -19,6 +20,7 @@ export class RequestReader {
   readonly #note: NoteFact;
   readonly #index = new RequestIndex((...step) => void this.#steps.push(step));
   readonly #watcher: ReplyWatcher;
+  readonly #missedWrites = new MissedWrites();
   readonly #overtakings: OvertakingReader;
   /** The steps in the logs that the index has found in the present event. */
   readonly #steps: Parameters<EntryListener>[] = [];
@@ -42,12 +44,13 @@ export class RequestReader {
 
   see(row: Row): void {
     const { actor, event, atUs } = row.event;
+    const missed = this.#missedWrites.see(row.event);
     if (isLoadClient(actor)) return;
     const findBefore = (): View => row.before;
     const life = this.#index.add(this.#watcher.complete(row.event, findBefore), row.index, findBefore);
     if (event.type === 'applied') this.#overtakings.seeApplied(event);
     if (this.#steps.length > 0) for (const step of this.#steps.splice(0)) this.#noteStep(row, ...step);
-    if (life?.end !== undefined) this.#noteOutcome(life, life.end);
+    if (life?.end !== undefined) this.#noteOutcome(life, life.end, missed);
     else if (life !== undefined) this.#noteSending(life);
     else if (event.type === 'message-sent') this.#noteRedirect(row, event);
     else if (event.type === 'commit-advanced') this.#commitIndex = Math.max(this.#commitIndex, event.commitIndex);
@@ -86,7 +89,7 @@ export class RequestReader {
     );
   }
 
-  #noteOutcome(life: RequestLife, { outcome, atUs, source }: RequestEnd): void {
+  #noteOutcome(life: RequestLife, { outcome, atUs, source }: RequestEnd, missed: Operation | undefined): void {
     const { requestId, operation, submittedUs, position } = life;
     const { commit, duplicate } = isWrite(life) ? life : {};
     const last = life.attempts.at(-1);
@@ -106,6 +109,7 @@ export class RequestReader {
         isDuplicate: duplicate !== undefined,
         isOverwritten: isWrite(life) && isOverwritten(life),
         ...(outcome.type === 'failed' && life.expiry !== undefined && { isExpired: true }),
+        ...(missed && { missed }),
       },
       [position, commit?.position, duplicate?.position],
     );

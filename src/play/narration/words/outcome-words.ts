@@ -216,7 +216,10 @@ function reportSuccess(fact: Outcome, { result, index, via }: Success, source: S
   if (result.type !== 'ok') return `${name} was answered${time}, but changed nothing.`;
   if (operation.type === 'get') {
     const found = result.value === undefined ? 'found no such key' : `returned ${nameText(result.value)}`;
-    return `${name} ${found}${time}${via === 'stale' ? `, from ${node ?? 'one node'} alone` : ''}.`;
+    const read = `${name} ${found}${time}${via === 'stale' ? `, from ${node ?? 'one node'} alone` : ''}.`;
+    return fact.missed === undefined
+      ? read
+      : `${read} That is stale: it missed ${nameRequest(fact.missed)}, which was acknowledged before.`;
   }
   // The index of a reply can be that of a second entry.
   const first = commit?.entry.index ?? (doubt === undefined ? index : 0);

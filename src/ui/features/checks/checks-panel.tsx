@@ -19,6 +19,7 @@ import { Translatable } from '../../widgets/translatable.tsx';
 import { ClientEvidence, ExamEvidence, LaterViolations, ViolationEvidence } from './violation-evidence.tsx';
 import { countOf, pluralize, secondsOf } from '../../../core/base/text.ts';
 import { useRunMonitor } from '../../state/runs/use-run-monitor.ts';
+import { tellStaleReads } from './stale-read-words.ts';
 import { ruleTitles } from './rule-titles.ts';
 import './checks.css';
 
@@ -70,7 +71,8 @@ function Results({ run, hasViolation }: { readonly run: RunChecker; readonly has
           <CheckRow
             title="Linearizability"
             section="Herlihy and Wing"
-            text="One order of the requests explains the answers that all clients got."
+            text={`One order of the requests explains the answers that all clients got${report.staleReads.count > 0 ? ', apart from stale reads' : ''}.`}
+            remark={tellStaleReads(report.staleReads)}
             {...clientResult(report)}
           />
         )}
@@ -112,6 +114,8 @@ interface CheckRowProps {
   readonly result: 'holds' | 'untested' | 'violated' | 'unknown';
   /** How often it was put to the test, in words. One vote or command is checked on several nodes and at several moments. */
   readonly count: string;
+  /** The part of the run that the check leaves out. */
+  readonly remark?: string | undefined;
 }
 
 const marks: Readonly<Record<CheckRowProps['result'], LucideIcon>> = {
@@ -122,7 +126,7 @@ const marks: Readonly<Record<CheckRowProps['result'], LucideIcon>> = {
 };
 
 /** One check, which unfolds to what it promises. */
-const CheckRow = memo(function CheckRow({ title, section, text, result, count }: CheckRowProps) {
+const CheckRow = memo(function CheckRow({ title, section, text, result, count, remark }: CheckRowProps) {
   const Mark = marks[result];
   return (
     <li className="invariant" data-result={result}>
@@ -140,6 +144,7 @@ const CheckRow = memo(function CheckRow({ title, section, text, result, count }:
           <ExplainedText text={`${text.replace(/\.$/, '')} (${section}).`} />
         </Translatable>
       </details>
+      {remark !== undefined && <p>{remark}</p>}
     </li>
   );
 });

@@ -15,7 +15,7 @@ import { findPhases, type Phases } from '../../../play/narration/moment/request-
 import { RequestTicks } from './request-ticks.tsx';
 import { useEmphasis } from '../../state/emphasis.ts';
 import { findLabel } from '../../../play/narration/names/story-terms.ts';
-import { isStaleRead } from './stale-read.ts';
+import { hasStaleAnswer } from './stale-answer.ts';
 import './requests.css';
 
 const MAX_TITLE_VALUE = 500;
@@ -97,7 +97,7 @@ export function RequestLine({ request, hasTicks = false, sentence, children }: R
 export function PlainRequestLine({ request }: Pick<RequestLineProps, 'request'>) {
   const progress = usePlayground((playground) => describeProgress(contextOf(playground), request));
   const hasRegions = usePlayground(({ view }) => view.world.regions !== undefined);
-  const isStale = usePlayground(({ view }) => isStaleRead(request, view));
+  const isStale = usePlayground(({ view }) => hasStaleAnswer(request, view));
   const { submittedUs, endedUs } = request;
   return (
     <li className={`request ${request.outcome?.type ?? 'pending'}`}>
@@ -110,7 +110,7 @@ export function PlainRequestLine({ request }: Pick<RequestLineProps, 'request'>)
 
 function RequestSentence({ request, progress, children }: RequestLineProps & { readonly progress: string }) {
   const color = usePlayground((playground) => findColor(request, playground));
-  const isStale = usePlayground(({ view }) => isStaleRead(request, view));
+  const isStale = usePlayground(({ view }) => hasStaleAnswer(request, view));
   const Icon = isStale ? History : icons[classify(request)];
   return (
     <>

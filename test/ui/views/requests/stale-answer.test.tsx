@@ -1,7 +1,7 @@
 // @vitest-environment happy-dom
 import { expect, onTestFinished, test } from 'vitest';
 import { RequestList } from '../../../../src/ui/views/requests/request-list.tsx';
-import { isStaleRead } from '../../../../src/ui/views/requests/stale-read.ts';
+import { hasStaleAnswer } from '../../../../src/ui/views/requests/stale-answer.ts';
 import { drawScreen } from '../../screen.tsx';
 
 test('a stale read has another mark than a linearizable one', async () => {
@@ -22,5 +22,5 @@ test('a stale read has another mark than a linearizable one', async () => {
   const { view } = screen.playground.store.getState();
   const read = view.requests.get(1);
   if (read?.outcome?.type !== 'committed') throw new Error('The read has no answer.');
-  expect(isStaleRead({ ...read, outcome: { ...read.outcome, index: 1 } }, view)).toBe(true);
+  expect(hasStaleAnswer({ ...read, outcome: { ...read.outcome, index: 1 } }, view)).toBe(true);
 });
