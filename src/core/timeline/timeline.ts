@@ -76,6 +76,8 @@ interface TimelineOptions {
   readonly start?: ArchiveStart;
   /** For the copies that an export reads. It holds all their events at once, so packing would save no memory. */
   readonly staysUnpacked?: true;
+  /** For a copy that shares it with its original. */
+  readonly outline?: Outline | undefined;
 }
 
 function eventsOf(block: Block): TimelineEvent[] {
@@ -90,7 +92,7 @@ function eventsOf(block: Block): TimelineEvent[] {
 /**
  * The events of a run in order, and the view after any of them. Beyond its bound it drops the oldest events in blocks but keeps
  * the view after them. An event's index counts from 0 since the start of the run, dropped events included. The archive keeps
- * all dropped events but idle heartbeats, so that exports and episodes still have the whole run.
+ * all dropped events but routine heartbeats, so that exports and episodes still have the whole run.
  */
 export class Timeline {
   /** Set once the code of the index has loaded. */
@@ -132,7 +134,7 @@ export class Timeline {
     const { start = { index: 0, view: initialView(config, options.termHues) } } = options;
     this.#view = start.view;
     this.#length = start.index;
-    this.outline = new Outline(config, start.index === 0 ? undefined : start.view);
+    this.outline = options.outline ?? new Outline(config, start.index === 0 ? undefined : start.view);
     this.archive = new Archive(start, packIfLoaded, options.maxArchivedEvents);
     this.#blocks = [{ first: start.index, beforeUs: start.view.atUs, before: start.view, events: [] }];
     void loadPacker();
@@ -192,12 +194,28 @@ export class Timeline {
     return this.#hasMovedEvents;
   }
 
-  /** Returns a timeline that goes on where the events that are held begin. Its outline knows nothing of dropped events. */
-  withoutEvents(): Timeline {
+  /** Returns a timeline that goes on where the events that are held begin. A new outline knows nothing of dropped events. */
+  withoutEvents(outline?: Outline): Timeline {
     const start = { index: this.first, view: this.#viewBefore(0) };
-    const copy = new Timeline(this.config, { maxEvents: this.maxEvents, start, staysUnpacked: true });
+    const copy = new Timeline(this.config, { maxEvents: this.maxEvents, start, staysUnpacked: true, outline });
     copy.requests = undefined;
     copy.thinnedUntilUs = this.thinnedUntilUs;
+    return copy;
+  }
+
+  /** Returns the events that are held now, for a reader that pauses while this timeline drops them. Append nothing to the result. */
+  copyHeld(): Timeline {
+    const copy = this.withoutEvents(this.outline);
+    const [oldest, ...others] = this.#blocks;
+    // Only the events of the last part change in place.
+    const copyBlock = (block: Block): Block => ({
+      ...block,
+      ...(block === this.#blocks.at(-1) && { events: [...eventsOf(block)] }),
+    });
+    copy.#blocks = [copyBlock(oldest), ...others.map(copyBlock)];
+    copy.#view = this.#view;
+    copy.#length = this.#length;
+    copy.#hasMovedEvents = this.#hasMovedEvents;
     return copy;
   }
 
@@ -206,7 +224,7 @@ export class Timeline {
    * that is missing. Events that arrive meanwhile are left out.
    */
   *readWhole(): Generator<undefined, Timeline, void> {
-    if (this.first === this.archive.start.index) return this;
+    if (this.first === this.archive.start.index) return this.copyHeld();
     const { start } = this.archive;
     const whole = new Timeline(this.config, { maxEvents: Number.MAX_SAFE_INTEGER, start, staysUnpacked: true });
     whole.requests = undefined;

@@ -234,7 +234,7 @@ type PreparedExport = (ChosenExport & Pick<Excerpt, 'missingUntilUs'>) | Refusal
 
 const LOST_FAILURE = 'Only the NDJSON timeline keeps the verdict of the exam. A check of this file can find nothing.';
 
-/** Returns the timeline to check and to export, in steps. It has the archived events too, unless the export needs none of them. */
+/** Returns a copy of the timeline to check and to export, in steps. It has the archived events too, unless the export needs none of them. */
 export function* readForExport(
   timeline: Timeline,
   { format, filter }: Pick<ExportRequest, 'format' | 'filter'>,
@@ -242,10 +242,10 @@ export function* readForExport(
   const { isReport = false, isHistory = false } = formatOf(format);
   const isHeld = (filter?.fromUs ?? 0) > timeline.viewAfter(timeline.first - 1).atUs;
   // The checks of a report and of a history begin with the run.
-  return isHeld && !isReport && !isHistory ? timeline : yield* timeline.readWhole();
+  return isHeld && !isReport && !isHistory ? timeline.copyHeld() : yield* timeline.readWhole();
 }
 
-/** Chooses the events of an export from the result of {@link readForExport}. The timeline may grow while the pieces are written. */
+/** Chooses the events of an export from the result of {@link readForExport}. */
 export function prepareExport(timeline: Timeline, request: ExportRequest): PreparedExport {
   const { format, filter = {}, withOwnTimes, kept, ...context } = request;
   const { kinds, heartbeats = false, isHistory = false, isState = false } = formatOf(format);

@@ -50,12 +50,14 @@ function describeStart({ firstIndex, dropped, fromUs }: Excerpt): string | undef
 }
 
 function listNotes(
-  { provenance: { origin }, seed, config }: Excerpt,
+  { provenance: { origin }, seed, config, thinnedUntilUs }: Excerpt,
   { cuts, heartbeats }: Chronicle,
 ): readonly string[] {
   const events = cuts.reduce((sum, cut) => sum + cut.events, 0);
   const source = { simulator: `Seed ${seed}`, real: 'A real cluster', program: 'Another program' }[origin];
-  const leftOut = heartbeats === 0 ? '' : ` Left out: ${pluralize(heartbeats, 'event')} of heartbeats and timers.`;
+  // The heartbeats that the archive lacks are not counted.
+  const hidden = thinnedUntilUs === undefined ? pluralize(heartbeats, 'event') : 'the events';
+  const leftOut = heartbeats === 0 ? '' : ` Left out: ${hidden} of heartbeats and timers.`;
   const times = { simulator: ' Times are virtual.', real: ' Times are real.', program: '' }[origin];
   // The settings of other clusters are not known: their configuration has only what the playground adds.
   return [

@@ -9,6 +9,7 @@ import {
   formatNames,
   formatOf,
   prepareExport,
+  readForExport,
 } from '../../../src/play/reports/formats.ts';
 import { runInProcess } from '../../cli/run-in-process.ts';
 import { narrateSteps } from '../../support/narrated.ts';
@@ -56,6 +57,33 @@ it('check says that its verdict on such a file covers only a part', async () => 
   expect((await runInProcess(['check', '-'], write('ndjson'))).out).toContain('covers only a part of that run');
   const { out } = await runInProcess(['check', '-', '--json'], write('ndjson'));
   expect(JSON.parse(out)).toMatchObject({ valid: true, isPartial: true });
+});
+
+it.each([
+  ['markdown', {}],
+  ['jepsen', {}],
+  ['csv', { fromUs: 100_000 }],
+] as const)('an export as %s keeps the events that the timeline drops while it is written', (format, filter) => {
+  const events = played.timeline.slice();
+  const half = Math.floor(events.length / 2);
+  const writeWhile = (later: typeof events): string => {
+    const growing = new Timeline(played.config, { maxEvents: half });
+    growing.append(events.slice(0, half));
+    const request = { format, filter: { ...filter, toUs: growing.view.atUs - 1 }, seed: 0 };
+    const read = finishSteps(readForExport(growing, request));
+    growing.append(later);
+    expect(growing.first > 0).toBe(later.length > 0);
+    const prepared = prepareExport(read, request);
+    return 'error' in prepared ? prepared.error : Array.from(prepared.pieces, ({ text }) => text).join('');
+  };
+  expect(writeWhile(events.slice(half))).toBe(writeWhile([]));
+});
+
+it('a report counts the heartbeats that it leaves out only if it has seen them all', () => {
+  const report = (filter: ExportFilter): string =>
+    Array.from(exportTimeline(live, { format: 'html', seed: 0, filter }), ({ text }) => text).join('');
+  expect(report({})).toContain('Left out: the events of heartbeats and timers.');
+  expect(report({ fromUs: live.view.atUs - 200_000 })).toMatch(/Left out: \d+ events of heartbeats/);
 });
 
 it('late events are put in order in several steps, between which a page can answer its nodes', () => {
