@@ -10,7 +10,7 @@ import { MAX_REPORT_TIMELINE_BYTES, writeTimelineComment } from '../../core/run-
 const EMBEDDED = 'The file holds all recorded events of this time, so Whitewater can open and check it.';
 const UNFILTERED = 'The file also holds the events that the filter hides, so Whitewater can open and check it.';
 const HIDDEN = 'Keys and values that the report does not list in full are replaced by placeholders such as <hidden 1>.';
-const THINNED = 'Only heartbeats that changed nothing are left out.';
+const THINNED = 'Only routine heartbeats are left out.';
 const TOO_LARGE = `The events exceed the ${MAX_REPORT_TIMELINE_BYTES / 1_000_000} MB that a report holds, so Whitewater cannot open or check this file. For that, save Timeline (NDJSON), or choose a shorter time.`;
 const ONLY_TEXT =
   'This Markdown report holds only text, so Whitewater cannot open or check it. For that, save the HTML report or Timeline (NDJSON).';

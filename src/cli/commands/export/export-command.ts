@@ -64,7 +64,7 @@ md is short for markdown. An output that ends in .html, .md, .csv, .mmd, .ndjson
 Kinds of events:
 ${eventKinds.map(({ id, meaning }) => `  ${id.padEnd(13)}${meaning}`).join('\n')}
 
-A run is played again. Before its last ${countOf(MAX_EXPORTED_EVENTS)} events, heartbeats that changed nothing are left out. Times are virtual milliseconds since the start.`;
+A run is played again. Before its last ${countOf(MAX_EXPORTED_EVENTS)} events, routine heartbeats are left out. Times are virtual milliseconds since the start.`;
 
 /** `whitewater export FILE --format NAME`: writes a run or a trace as a report, or for other tools. */
 export const addExportCommand: AddCommand = (program, terminal, exit) => {

@@ -24,7 +24,7 @@ export interface ArchiveStart {
   readonly view: View;
 }
 
-/** The events that a timeline has dropped, without the heartbeats that changed nothing. */
+/** The events that a timeline has dropped, without routine heartbeats. */
 export class Archive {
   readonly #maxEvents: number;
   readonly #partEvents: number;

@@ -112,7 +112,7 @@ const eventReasons: Readonly<
   started: 'A node starts as a follower, with the term, the vote and the log that its disk kept (§5.2, Figure 2).',
   'timer-set':
     'The timer of a leader runs until its next heartbeat. Other nodes set their election timer to a new random time, which makes split votes rare (§5.2).',
-  'heartbeat-omitted': 'The page forgets old heartbeats that changed nothing.',
+  'heartbeat-omitted': 'The page forgets old routine heartbeats.',
   'leader-known': 'Only the leader of a term sends entries and heartbeats, so the sender is the leader (§5.2).',
   'entries-appended':
     'The leader appends a command to its log and sends it to the others, which append it as well (§5.3).',

@@ -78,7 +78,7 @@ export interface Excerpt extends ExportContext {
   readonly dropped: number;
   /** Set if the chosen time begins among those. The excerpt then lacks the time up to this moment. */
   readonly missingUntilUs: number | undefined;
-  /** Set if the stretch begins among events that lack idle heartbeats. Those are complete after this moment. */
+  /** Set if the stretch begins among events that lack routine heartbeats. Those are complete after this moment. */
   readonly thinnedUntilUs: number | undefined;
   /** The view before the first event. */
   readonly before: View;
@@ -156,7 +156,7 @@ export function describeMissingTime({ missingUntilUs }: Pick<Excerpt, 'missingUn
 /** Undefined unless heartbeats were asked for, and some of them are missing. */
 export function describeOldHeartbeats({ thinnedUntilUs, filter }: Excerpt): string | undefined {
   if (thinnedUntilUs === undefined || filter.heartbeats !== true) return undefined;
-  return `Heartbeats are complete only from ${secondsOf(thinnedUntilUs)} s on. Earlier ones that changed nothing are left out.`;
+  return `Heartbeats are complete only from ${secondsOf(thinnedUntilUs)} s on. Before that, routine heartbeats are left out.`;
 }
 
 function firstIndexFrom(timeline: Timeline, fromUs: number): number {

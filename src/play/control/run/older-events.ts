@@ -9,6 +9,8 @@ import { yieldToEventLoop } from './engine.ts';
 /** How many events after the wanted one are played too, so that a person can go on from there. */
 const EVENTS_AHEAD = 50_000;
 
+export const LACKS_HEARTBEATS = 'Old parts of the timeline lack their routine heartbeats.';
+
 interface Request {
   readonly control: RunControl;
   readonly liveTimeline: Timeline;
@@ -59,7 +61,7 @@ async function findArchived(live: Timeline, wanted: Moment, onProgress: Request[
   const cursor = findMoment(timeline, wanted);
   return cursor === undefined
     ? { timeline, cursor: timeline.first, remark: 'The page no longer holds the events before this moment.' }
-    : { timeline, cursor, remark: 'Old parts of the timeline lack the heartbeats that changed nothing.' };
+    : { timeline, cursor, remark: LACKS_HEARTBEATS };
 }
 
 /** The events of a run from its start. They are the same each time that the run is played. */
