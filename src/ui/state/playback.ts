@@ -205,7 +205,10 @@ export function createPlayback(
       goTo: (atUs) => show({ atUs }),
       jump(kind, direction) {
         const index = findJump(store.getState(), kind, direction);
-        if (index === undefined) notify('info', `There is no ${direction === 1 ? 'later' : 'earlier'} ${kind}.`);
+        // The outline knows the other kinds of the whole run.
+        const where = kind === 'commit' && store.getState().liveTimeline.first > 0 ? ' in this part of the run' : '';
+        const side = direction === 1 ? 'later' : 'earlier';
+        if (index === undefined) notify('info', `There is no ${side} ${kind}${where}.`);
         else show({ index });
       },
       watch: ({ fromUs, untilUs, speed }) =>

@@ -49,7 +49,7 @@ it('an action that only the archive has is shown at its index, and plays on into
   expect(store.getState()).toMatchObject({ cursor: index, view: { atUs: 1_000_000 } });
   expect(store.getState().timeline.at(index)?.event).toMatchObject({ action: { type: 'kill' } });
   expect(store.getState().notices.map(({ message }) => message)).toEqual([
-    'Old parts of the timeline lack the heartbeats that changed nothing.',
+    'Old parts of the timeline lack their routine heartbeats.',
   ]);
 
   actions.playback.watch({ fromUs: 900_000, untilUs: 5_900_000, speed: 1 });
@@ -62,6 +62,13 @@ it('an action that only the archive has is shown at its index, and plays on into
   expect([...states]).toEqual(['up', 'down']);
   expect(store.getState().shownUs).toBe(5_900_000);
   expect(store.getState().timeline).toBe(timeline);
+});
+
+it('a jump does not deny the commits that only the archive has', async () => {
+  const { store, actions } = await open();
+  actions.playback.jump('commit', -1);
+  const message = await eventually('it has answered', () => store.getState().notices.at(-1)?.message);
+  expect(message).toBe('There is no earlier commit in this part of the run.');
 });
 
 it('a moment before the archive shows its first event, and says so', async () => {

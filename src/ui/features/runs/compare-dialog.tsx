@@ -102,6 +102,7 @@ interface PlayedRunsProps extends Played {
 
 function PlayedRuns({ timelines, partUs, endUs, difference, runs, showPart }: PlayedRunsProps) {
   const startUs = Math.max(...timelines.map((timeline) => timeline.at(timeline.first)?.atUs ?? 0));
+  const lacksStart = timelines.some(({ first }) => first > 0);
   const lastUs = Math.max(...runs.map(({ run }) => run.untilUs));
   const outcome = useMemo(() => outcomeAt(timelines, endUs), [timelines, endUs]);
   const [atUs, setAtUs] = useState(partUs ?? difference.atUs);
@@ -129,16 +130,23 @@ function PlayedRuns({ timelines, partUs, endUs, difference, runs, showPart }: Pl
           {`The ${runNames[shorter]?.toLowerCase()} has reached ${secondsOf(runs[shorter]?.run.untilUs ?? 0)} s. After that you see how it continues if you do nothing.`}
         </p>
       )}
-      {endUs < lastUs && (
+      {(lacksStart || endUs < lastUs) && (
         <p className="compare-wide">
-          {`This part ends at ${secondsOf(endUs)} s of ${secondsOf(lastUs)} s, because the runs have too many events to show at once. `}
-          <Button look="link" onClick={() => showPart(endUs)}>
-            Show the next part
-          </Button>
+          {`This part covers ${secondsOf(startUs)} to ${secondsOf(endUs)} s of ${secondsOf(lastUs)} s, because the runs have too many events to show at once. `}
+          {endUs < lastUs && (
+            <Button look="link" onClick={() => showPart(endUs)}>
+              Show the next part
+            </Button>
+          )}
         </p>
       )}
       <div className="compare-wide compare-clock">
-        <IconButton icon={ChevronLeft} label="Earlier" disabled={earlierUs < startUs} onClick={() => show(earlierUs)} />
+        <IconButton
+          icon={ChevronLeft}
+          label="Earlier"
+          disabled={earlierUs < startUs && !lacksStart}
+          onClick={() => (earlierUs < startUs ? showPart(startUs) : show(earlierUs))}
+        />
         <IconButton icon={ChevronRight} label="Later" disabled={laterUs > endUs} onClick={() => show(laterUs)} />
         <output>{secondsOf(atUs)} s</output>
         <Slider.Root
@@ -157,7 +165,9 @@ function PlayedRuns({ timelines, partUs, endUs, difference, runs, showPart }: Pl
         <Button
           icon={GitFork}
           disabled={atUs === difference.atUs}
-          onClick={() => (difference.atUs < startUs ? showPart(undefined) : show(difference.atUs))}
+          onClick={() =>
+            difference.atUs < startUs || difference.atUs > endUs ? showPart(undefined) : show(difference.atUs)
+          }
         >
           First difference
         </Button>

@@ -9,7 +9,7 @@ import { accountOf, isStandstill } from '../../../play/cluster-state/account.ts'
 import { findLeaseWait } from '../../../play/cluster-state/leases.ts';
 import { describeUnsent } from '../../../core/timeline/request-queries/unsent-requests.ts';
 import { nameStatus, spanAt } from '../../../core/timeline/view/outline.ts';
-import type { Timeline } from '../../../core/timeline/timeline.ts';
+import { findMoment, type Timeline } from '../../../core/timeline/timeline.ts';
 import type { Interruption, LeaderChange } from '../../../core/timeline/view/view.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import type { PlaybackActions } from '../../state/store.ts';
@@ -79,6 +79,8 @@ interface LeaderChangeCostProps {
 /** Shows how long no write could be committed, and the times that were set. It advises only if it knows the cause. */
 export function LeaderChangeCost({ timeline, change }: LeaderChangeCostProps) {
   const elected = timeline.viewAfter(timeline.indexAt(change.electedUs));
+  // Otherwise that view is of a later moment.
+  const isHeld = findMoment(timeline, { atUs: change.lostUs }) !== undefined;
   const { machines } = elected.world;
   const { min, max } = (machines[change.leader]?.timing ?? timeline.config).electionTimeoutMs;
   const waitMs = timeline.config.client.attemptTimeoutMs;
@@ -87,13 +89,13 @@ export function LeaderChangeCost({ timeline, change }: LeaderChangeCostProps) {
   const store = usePlaygroundStore();
   const advice = useMemo(() => adviseOnChange({ ...store.getState(), timeline }, change), [store, timeline, change]);
   const lostLease = describeLostLease(timeline, change);
-  const leaseWait = findLeaseWait({ view: elected, nowUs: change.electedUs }, change.leader);
+  const leaseWait = isHeld ? findLeaseWait({ view: elected, nowUs: change.electedUs }, change.leader) : undefined;
   const short = lostLease === undefined ? undefined : findShortTiming(elected, timeline.config, change.electedUs);
   const cause = lackedQuorum(timeline, origin, change)
     ? 'For a part of this time there was no quorum. No timeout shortens that part.'
     : isProgram
       ? 'The timeouts in your program decide how long this takes.'
-      : (advice ?? short?.advice);
+      : (advice ?? (isHeld ? short?.advice : 'The timeline has dropped the events of this change.'));
   return (
     <>
       <Translatable>{`${describeLeaderChange(change)}. ${describeUnsent(timeline, change)}`}</Translatable>

@@ -28,15 +28,16 @@ type Scale = ScaleLinear<number, number>;
 export function LoadPlot() {
   const timeline = usePlayground((playground) => playground.timeline);
   useThrottledSelector(({ clock, shownUs }) => clock.nowUs + shownUs, DRAW_EVERY_MS);
-  const { shownUs, clock, cursor } = usePlaygroundStore().getState();
+  const { shownUs, clock, cursor, liveTimeline } = usePlaygroundStore().getState();
   const history = useMemo(() => new RequestHistory(timeline), [timeline]);
   history.advance();
   const [pointed, setPointed] = useState<number>();
   if (!history.hasLoad) return null;
-  const nowUs = Math.max(clock.nowUs, timeline.view.atUs);
+  // Time without its events would look like an outage, so the plot ends with an older stretch, and begins with the known requests.
+  const nowUs = Math.max(timeline === liveTimeline ? clock.nowUs : 0, timeline.view.atUs);
   // The end of the run, or a past moment in the middle.
   const lastUs = shownUs >= nowUs - WINDOW_US ? nowUs : shownUs + WINDOW_US / 2;
-  const fromUs = Math.max(0, Math.floor(lastUs / SPAN_US) + 1 - SPANS) * SPAN_US;
+  const fromUs = Math.max(Math.ceil(history.knownFromUs / SPAN_US), Math.floor(lastUs / SPAN_US) + 1 - SPANS) * SPAN_US;
   const spans = history.spans(fromUs, SPAN_US, SPANS, nowUs).filter((span) => span.fromUs <= nowUs);
   const column = pointed === undefined ? undefined : spans[pointed];
   const shown = column ?? history.spans(fromUs, WINDOW_US, 1, nowUs)[0];

@@ -34,6 +34,8 @@ export class RequestHistory {
   #next = 0;
   /** True if the timeline has requests of a load. */
   hasLoad = false;
+  /** It knows all requests from this moment on. The timeline had dropped earlier events before they were read. */
+  knownFromUs = 0;
 
   constructor(timeline: Timeline) {
     this.#timeline = timeline;
@@ -41,8 +43,12 @@ export class RequestHistory {
 
   advance(): void {
     if (!this.hasLoad && !this.#findLoad()) return;
-    // The timeline may have dropped the ends of pending requests.
-    if (this.#timeline.first > this.#next) this.#pending.clear();
+    const { first } = this.#timeline;
+    if (first > this.#next) {
+      // The timeline may have dropped the ends of pending requests.
+      this.#pending.clear();
+      this.knownFromUs = this.#timeline.at(first)?.atUs ?? 0;
+    }
     for (const event of this.#timeline.slice(this.#next)) this.#see(event);
     this.#next = this.#timeline.length;
     if (this.#ended.length > MAX_ENDED_REQUESTS) this.#ended = this.#ended.slice(-MAX_ENDED_REQUESTS / 2);
@@ -84,7 +90,7 @@ export class RequestHistory {
   #findLoad(): boolean {
     const events = this.#timeline.slice(this.#next);
     this.hasLoad = events.some(({ actor, event }) => event.type === 'request-submitted' && isLoadClient(actor));
-    this.#next = this.hasLoad ? this.#timeline.first : this.#timeline.length;
+    this.#next = this.hasLoad ? 0 : this.#timeline.length;
     return this.hasLoad;
   }
 

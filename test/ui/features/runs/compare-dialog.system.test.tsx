@@ -3,6 +3,7 @@ import { afterEach, expect, test, vi } from 'vitest';
 import { defaultLoad } from '../../../../src/core/run/load.ts';
 import { defaultRunConfig, type Run, RUN_VERSION } from '../../../../src/core/run/run.ts';
 import { CompareDialog } from '../../../../src/ui/features/runs/compare-dialog.tsx';
+import { act } from '../../act.ts';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
 
 vi.mock('../../../../src/ui/views/diagram/diagram.tsx', () => ({ Diagram: () => null }));
@@ -45,7 +46,7 @@ test('a comparison names the settings that differ', async () => {
   );
 });
 
-test('a comparison of long runs says where it stops, and goes on to their end', async () => {
+test('a comparison of long runs says which part it covers, and goes on to their end', async () => {
   const actions: Run['actions'] = [{ atUs: 0, action: { type: 'set-load', load: defaultLoad } }];
   const failure: Run['actions'] = ['n1', 'n2', 'n3', 'n4', 'n5'].map((node) => ({
     atUs: 6_900_000,
@@ -54,10 +55,30 @@ test('a comparison of long runs says where it stops, and goes on to their end', 
   expect(await compare({ config: nine, actions }, { actions: failure, untilUs: 7_000_000 })).toMatch(
     /At [3-6]\.\d+ s, /,
   );
-  expect(document.body.textContent).toMatch(/This part ends at [3-6]\.\d+ s of 7\.000 s/);
+  expect(document.body.textContent).toMatch(/This part covers 0\.000 to [3-6]\.\d+ s of 7\.000 s/);
   await screen.click(button('Show the next part'));
   expect(await summary()).toMatch(/9 nodes.*At 7\.000 s, .* no node leads in the second/);
   expect(button('Show the next part')).toBeNull();
+}, 120_000);
+
+test('a comparison that lacks the start of its runs says so, and Earlier leads to the part before', async () => {
+  const load = { atUs: 0, action: { type: 'set-load', load: defaultLoad } } as const;
+  const kill = { atUs: 14_000_000, action: { type: 'kill', node: 'n1' } } as const;
+  const long = { config: nine, untilUs: 14_100_000 };
+  await compare({ ...long, actions: [load] }, { ...long, actions: [load, kill] });
+  const readPart = (): readonly number[] =>
+    /This part covers (\S+) to (\S+) s of 14\.100 s/.exec(document.body.textContent)?.slice(1).map(Number) ?? [];
+  const [startS = 0, endS] = readPart();
+  expect([startS > 0, endS]).toEqual([true, 14.1]);
+  expect(document.body.textContent).toContain(`Requests, ${startS.toFixed(3)} to 14.100 s`);
+  const slider = document.querySelector('[role=slider]');
+  await act(async () => slider?.dispatchEvent(new KeyboardEvent('keydown', { key: 'Home', bubbles: true })));
+  await screen.click(document.querySelector('[aria-label=Earlier]'));
+  await summary();
+  expect(readPart()[0]).toBeLessThan(startS);
+  await screen.click(button('First difference'));
+  await summary();
+  expect(document.querySelector('.compare-clock output')?.textContent).toBe('14.000 s');
 }, 120_000);
 
 test('a comparison shows the latency and the failed requests of both runs, and marks the rows that differ', async () => {

@@ -1,5 +1,6 @@
 // @vitest-environment happy-dom
 import { afterEach, expect, test } from 'vitest';
+import { Timeline } from '../../../../src/core/timeline/timeline.ts';
 import { usePlayground } from '../../../../src/ui/state/hooks.ts';
 import { LeaderChangeCost } from '../../../../src/ui/views/events/leader-change.tsx';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
@@ -33,6 +34,21 @@ test('the advice fits the cause of the last change of leader', async () => {
   await act(() => drawn.control.act({ type: 'change-membership', from: to, change: { type: 'remove', node: to } }));
   await drawn.playTo(6_000);
   expect(drawn.root.textContent).toContain('Transfer leadership first');
+});
+
+test('an outage whose events are dropped is not explained by the timeouts of a later moment', async () => {
+  drawn = await drawScreen(<LastOutage />);
+  const { control, playground } = drawn;
+  await drawn.playTo(1_000);
+  await act(async () => control.kill((await control.status()).leader ?? ''));
+  await drawn.playTo(5_000);
+  const { config, liveTimeline: all } = playground.store.getState();
+  const liveTimeline = new Timeline(config, { maxEvents: 100 });
+  liveTimeline.append(all.slice());
+  await act(async () => playground.store.setState({ liveTimeline, timeline: liveTimeline }));
+  await drawn.frame();
+  expect(drawn.root.textContent).toContain('The timeline has dropped the events of this change.');
+  expect(drawn.root.textContent).not.toContain('The election timeout of');
 });
 
 test('if a removed node deposed a leader that worked, the advice is pre-vote and check quorum', async () => {

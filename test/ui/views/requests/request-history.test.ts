@@ -27,6 +27,17 @@ function historyOf(...events: readonly TimelineEvent[]): RequestHistory {
 }
 
 describe('The latencies of requests', () => {
+  it('are known from the first event that is held, unless the dropped ones were read in time', () => {
+    const timeline = new Timeline(defaultRunConfig, { maxEvents: 4 });
+    const [following, late] = [new RequestHistory(timeline), new RequestHistory(timeline)];
+    for (let atMs = 1; atMs <= 10; atMs += 1) {
+      timeline.append([submitted(atMs, `r${atMs}`)]);
+      following.advance();
+    }
+    late.advance();
+    expect([following.knownFromUs, late.knownFromUs]).toEqual([0, 7_000]);
+  });
+
   it('count in the span in which the requests end, with the median and the worst of them', () => {
     const history = historyOf(
       submitted(0, 'a'),
