@@ -136,6 +136,30 @@ describe('A saved picture', () => {
     expect(first?.some((byte, place) => byte !== last?.[place])).toBe(true);
   });
 
+  it('of an early time is the same after the page has dropped its events', async () => {
+    const saveBoth = async (): Promise<{ readonly gif: Buffer; readonly texts: readonly string[] }> => {
+      const animation = await openShare(page, 'Animation');
+      await animation.getByRole('radio', { name: 'Real time' }).click();
+      await animation.getByLabel('From (s)').fill('0.1');
+      await animation.getByLabel('To (s)').fill('0.4');
+      const gif = await saveShared(animation);
+      const picture = await openShare(page, 'Picture');
+      for (const name of ['Diagram', 'SVG', 'From, to']) await picture.getByRole('radio', { name }).click();
+      await picture.getByLabel('To (s)').fill('0.44');
+      return { gif, texts: (await parseSvg((await saveShared(picture)).toString())).texts };
+    };
+    const before = await saveBoth();
+    await page.evaluate(async () => {
+      await whitewater.kill('n1');
+      await whitewater.advanceTo(900_000);
+    });
+    await page.locator('.clock-time', { hasText: '900.000' }).waitFor();
+    expect(await page.evaluate(async () => (await whitewater.events())[0]?.atUs)).toBeGreaterThan(1e6);
+    const after = await saveBoth();
+    expect(after.gif.equals(before.gif)).toBe(true);
+    expect(after.texts).toEqual(expect.arrayContaining(before.texts.filter((text) => text.includes('x=5'))));
+  }, 240_000);
+
   it('is refused in the dialog as an animation that would be too long', async () => {
     const dialog = await openShare(page, 'Animation');
     await dialog.getByLabel('From').fill('0');

@@ -55,15 +55,15 @@ export function AnimationSection({ playground }: SectionProps) {
     const drawer = await createDrawer(context, theme);
     try {
       const gif = await animateRing(drawer, playground, { ...animated, speed: Number(speed) }, setShare, signal);
-      download(name, 'image/gif', [gif]);
-      return `Saved as ${name}.`;
+      download(name, 'image/gif', [gif.file]);
+      return `Saved as ${name}. ${gif.remark ?? ''}`.trimEnd();
     } finally {
       drawer.dispose();
       setShare(undefined);
     }
   };
   const lengthS =
-    stretch && measureAnimation(spacingOf(playground.timeline), { ...stretch, speed: Number(speed) }) / 1_000;
+    stretch && measureAnimation(spacingOf(playground.liveTimeline), { ...stretch, speed: Number(speed) }) / 1_000;
   return (
     <SectionForm
       action="Save GIF"

@@ -35,24 +35,23 @@ export function findDiagramStretch(playground: Playground): Stretch {
 /** Without an episode, an animation shows this much before the moment shown. */
 const FALLBACK_US = 500_000;
 
-/** The episode that is open in the timeline, as far as the page holds its events. Of a longer one than `maxUs`, its end. */
+/** The episode that is open in the timeline. Of a longer one than `maxUs`, its end. */
 export function findAnimatedStretch(playground: Playground, maxUs: number): Stretch {
-  const { timeline, shownUs } = playground;
+  const { liveTimeline, shownUs } = playground;
   const { episodes, openPlace = -1 } = runEpisodesOf(playground).readAll(playground);
   const episode = episodes[openPlace];
-  const heldUs = timeline.first === 0 ? 0 : (timeline.at(timeline.first)?.atUs ?? 0);
-  const spacing = spacingOf(timeline);
+  const spacing = spacingOf(liveTimeline);
   const handUs = findHandStartUs(spacing, shownUs);
   if (handUs !== undefined) {
     // By hand it shows the moves so far.
     const first = listColumns(spacing, { fromUs: handUs, toUs: shownUs }).at(1 - MAX_FRAMES);
-    return { fromUs: Math.max(heldUs, first?.fromUs ?? handUs), toUs: shownUs };
+    return { fromUs: first?.fromUs ?? handUs, toUs: shownUs };
   }
   const stretch = episode && stretchOfEpisode(episode, episodes[openPlace + 1], playground);
   const { fromUs, toUs } =
-    stretch !== undefined && stretch.toUs > heldUs && stretch.fromUs < playground.clock.nowUs
+    stretch !== undefined && stretch.fromUs < playground.clock.nowUs
       ? stretch
       : { fromUs: shownUs - FALLBACK_US, toUs: shownUs };
   const endUs = Math.min(toUs, playground.clock.nowUs);
-  return { fromUs: Math.max(heldUs, fromUs, endUs - maxUs), toUs: endUs };
+  return { fromUs: Math.max(0, fromUs, endUs - maxUs), toUs: endUs };
 }

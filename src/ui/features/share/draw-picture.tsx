@@ -31,6 +31,7 @@ import { measureText, SvgContext } from '../../widgets/svg-context.ts';
 import { MONO, SANS } from '../../widgets/svg-values.ts';
 import { secondsOf } from '../../../core/base/text.ts';
 import { WaitingPicture } from '../../views/waiting/waiting-picture.tsx';
+import { findMoment } from '../../../core/timeline/timeline.ts';
 import { spacingOf } from '../../../core/timeline/view/spacing.ts';
 import { listColumns } from '../../../core/timeline/view/move-columns.ts';
 
@@ -48,7 +49,7 @@ const HEIGHT = 540;
 const MOVES = { columnPx: 36, maxWidth: 2_400, height: 720 };
 
 export interface Drawer {
-  /** Draws a moment, or the diagram of a stretch of time. */
+  /** Draws a moment, or the diagram of a stretch of time. The timeline of the playground must have its events. */
   draw(subject: Subject, playground: Playground, stretch: Stretch): Picture;
   dispose(): void;
 }
@@ -110,14 +111,14 @@ export async function createDrawer(context: PlaygroundContextValue, theme: Theme
     playground: Playground,
     { fromUs, toUs }: Stretch,
   ): { markup: string; width: number; height: number } => {
-    const { timeline, cursor, shownUs } = playground;
-    const tables = new EventTables(timeline);
+    const { timeline, liveTimeline, cursor, shownUs } = playground;
+    const tables = new EventTables(timeline, liveTimeline);
     tables.advance(Infinity, () => 0);
-    const columns = listColumns(spacingOf(timeline), { fromUs, toUs }).length;
+    const columns = listColumns(spacingOf(liveTimeline), { fromUs, toUs }).length;
     const width = Math.max(WIDTH, Math.min(MOVES.maxWidth, columns * MOVES.columnPx));
     const height = columns === 0 ? HEIGHT : MOVES.height;
     const plain = layOutLanes(tables, width - 24, height - 20, { hasEpisodes: true });
-    const window = { fromUs, toUs, follows: toUs >= timeline.view.atUs };
+    const window = { fromUs, toUs, follows: toUs >= liveTimeline.view.atUs };
     const lanes = foldLanes(plain, tables, window, toUs);
     const marks = new SvgContext();
     marks.translate(12, 16);
@@ -162,9 +163,12 @@ export async function createDrawer(context: PlaygroundContextValue, theme: Theme
 
 /** The line at the foot of a picture, with which a person can find its moment again. */
 function describeSource(subject: Subject, playground: Playground, { fromUs, toUs }: Stretch): string {
-  const { shownUs, seed, clock, view } = playground;
+  const { shownUs, seed, clock, view, timeline } = playground;
   const time = subject === 'diagram' ? `${secondsOf(fromUs)} to ${secondsOf(toUs)} s` : `${secondsOf(shownUs)} s`;
-  const title = subject === 'logs' ? `${headlineOf(playground).title}. ` : '';
+  const lacksStart =
+    subject === 'diagram' && findMoment(timeline, { atUs: fromUs }) === undefined && timeline.first > 0;
+  const gap = lacksStart ? `Messages are kept from ${secondsOf(timeline.at(timeline.first)?.atUs ?? 0)} s on. ` : '';
+  const title = subject === 'logs' ? `${headlineOf(playground).title}. ` : gap;
   if (clock.real !== undefined) return `${title}${clock.real.cluster}, real time ${time}. Whitewater`;
   const move = subject === 'diagram' || view.move === undefined ? '' : `, move ${view.move.number}`;
   return `${title}Virtual time ${time}${move}, seed ${seed}. Whitewater`;

@@ -1,9 +1,10 @@
-import { use, useEffect, useState } from 'react';
+import { use, useEffect, useMemo, useState } from 'react';
 import { PlaygroundContext } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 import { embedFonts, type Picture, urlOf } from '../../widgets/picture.ts';
 import type { Theme } from '../../widgets/theme.ts';
 import { createDrawer, type Stretch, type Subject } from './draw-picture.tsx';
+import { PastEvents } from './past-events.ts';
 import { errorMessage } from '../../../core/base/errors.ts';
 
 interface Drawn {
@@ -14,6 +15,8 @@ interface Drawn {
   /** The theme and the subject of that picture. */
   readonly theme?: Theme;
   readonly subject?: Subject;
+  /** Says which events that picture lacks. */
+  readonly remark?: string | undefined;
   readonly problem?: string;
 }
 
@@ -23,26 +26,30 @@ export function usePicture(playground: Playground, subject: Subject, theme: Them
   const [drawn, setDrawn] = useState<Drawn & { readonly choices?: string }>({});
   const { fromUs = 0, toUs = playground.shownUs } = stretch ?? {};
   const choices = [subject, theme, fromUs, toUs].join();
+  const past = useMemo(() => new PastEvents(playground), [playground]);
   useEffect(() => {
     if (context === undefined) return undefined;
-    let isWanted = true;
+    const stop = new AbortController();
+    const { signal } = stop;
     const draw = async (): Promise<Drawn> => {
       const drawer = await createDrawer(context, theme);
       try {
-        const picture = drawer.draw(subject, playground, { fromUs, toUs });
-        return { picture, url: urlOf(await embedFonts(picture)), theme, subject };
+        const { shown, remark } =
+          subject === 'diagram'
+            ? await past.showStretch({ fromUs, toUs }, signal)
+            : { shown: playground, remark: undefined };
+        const picture = drawer.draw(subject, shown, { fromUs, toUs });
+        return { picture, url: urlOf(await embedFonts(picture)), theme, subject, remark };
       } finally {
         drawer.dispose();
       }
     };
     draw().then(
-      (result) => isWanted && setDrawn({ ...result, choices }),
-      (error: unknown) => isWanted && setDrawn({ problem: errorMessage(error) }),
+      (result) => signal.aborted || setDrawn({ ...result, choices }),
+      (error: unknown) => signal.aborted || setDrawn({ problem: errorMessage(error) }),
     );
-    return () => {
-      isWanted = false;
-    };
-  }, [context, playground, subject, theme, fromUs, toUs, choices]);
+    return () => stop.abort();
+  }, [context, playground, past, subject, theme, fromUs, toUs, choices]);
   const { picture: _, ...outdated } = drawn;
   return drawn.choices === choices ? drawn : outdated;
 }

@@ -57,7 +57,7 @@ export function PictureSection({ playground }: SectionProps) {
       icon={Download}
       perform={picture === undefined || stretch === undefined ? undefined : () => save(picture)}
       subject={`${name} ${theme} ${stretch?.fromUs} ${stretch?.toUs}`}
-      remark={stretch === undefined ? NO_STRETCH : remarks[format]}
+      remark={stretch === undefined ? NO_STRETCH : (drawn.remark ?? remarks[format])}
     >
       <div className="export-options">
         <Segmented

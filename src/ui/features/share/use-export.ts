@@ -9,6 +9,7 @@ import { keepEpisodes } from '../../../play/narration/episodes/shared-episodes.t
 import { addressOfLink } from '../../state/runs/copy-link.ts';
 import type { Playground } from '../../state/store.ts';
 import { createPause } from '../../state/time-slices.ts';
+import { describeEmptyTime } from './chosen-time.ts';
 import { readRunAtOpening } from './opening-moment.ts';
 import { PREVIEW_LENGTH } from './text-preview.tsx';
 import type { Linked } from './use-link.ts';
@@ -66,7 +67,15 @@ export function useExport(
         return undefined;
       };
       const status = readClock();
-      const whole = await finish(readForExport(timeline, options));
+      const { isHistory = false, isState = false } = formatOf(options.format);
+      // These formats have no field for the start that was typed for another one.
+      const chosen = isHistory || isState ? { ...options.filter, fromUs: undefined } : options.filter;
+      const problem = describeEmptyTime(chosen, status.nowUs, isReport);
+      if (problem !== undefined) {
+        publish({ ...nothing, problem });
+        return;
+      }
+      const whole = await finish(readForExport(timeline, { ...options, filter: chosen }));
       if (whole === undefined) return;
       const unpacked = [];
       for (const part of whole.unpack()) {
@@ -89,7 +98,7 @@ export function useExport(
         link,
         run,
       };
-      const filter = { ...options.filter, toUs: Math.min(options.filter.toUs ?? Infinity, status.nowUs) };
+      const filter = { ...chosen, toUs: Math.min(chosen.toUs ?? Infinity, status.nowUs) };
       const prepared = prepareExport(whole, { ...options, filter, withOwnTimes, kept, ...context });
       unpacked.length = 0;
       if ('error' in prepared) {

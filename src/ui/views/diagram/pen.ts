@@ -150,7 +150,8 @@ function foldedScaleOf(window: TimeWindow, { left, right, folds = [] }: Lanes): 
 
 /** Returns the lanes with the quiet time of that window folded. */
 export function foldLanes(lanes: Lanes, tables: EventTables, window: TimeWindow, endUs: number): Lanes {
-  const seenUs = tables.isComplete && tables.timeline === tables.whole ? endUs : 0;
+  const reachesEnd = tables.timeline.view.atUs >= Math.min(endUs, tables.whole.view.atUs);
+  const seenUs = tables.isComplete && reachesEnd ? endUs : 0;
   return {
     ...lanes,
     folds: tables.quietTime.fold(window, lanes.right - lanes.left, seenUs, toSpacedStretch(lanes.spacing, window)),

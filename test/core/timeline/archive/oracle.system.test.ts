@@ -15,8 +15,13 @@ import type { Run } from '../../../../src/core/run/run.ts';
 import { findMoment, Timeline } from '../../../../src/core/timeline/timeline.ts';
 import { isNoise } from '../../../../src/core/timeline/view/step.ts';
 import { LiveEpisodes } from '../../../../src/play/narration/episodes/live-episodes.ts';
-import { exportTimeline } from '../../../../src/play/reports/formats.ts';
+import { exportTimeline, prepareExport, readForExport } from '../../../../src/play/reports/formats.ts';
 import { createReport } from '../../../../src/play/reports/report.ts';
+import { PastEvents } from '../../../../src/ui/features/share/past-events.ts';
+import type { Playground } from '../../../../src/ui/state/store.ts';
+import { EventTables } from '../../../../src/ui/views/diagram/event-tables.ts';
+import { layOutLanes } from '../../../../src/ui/views/diagram/lanes.ts';
+import { foldLanes } from '../../../../src/ui/views/diagram/pen.ts';
 import { runInProcess } from '../../../cli/run-in-process.ts';
 import { scaled } from '../../../support/scale.ts';
 
@@ -101,15 +106,16 @@ describe('Without its old heartbeats, a timeline has the same report, episodes a
   });
 });
 
+function stateAt(timeline: Timeline, index = -1): object {
+  const { nodes, world, leadership, eventCount } = timeline.viewAfter(index);
+  const roles = Object.values(nodes).map((node) => [node.role, node.term, node.commitIndex, node.log.size]);
+  return { roles, world, leadership, eventCount };
+}
+
 it.each(seeds(20))('the archive shows actions of the random run %i at their indexes, in the same state', (seed) => {
   const run = stretch(drawRun(seed));
   const events = recordRun(run);
   const [all, tiny] = [timelineOf(run, events), timelineOf(run, events, TINY)];
-  const stateAt = (timeline: Timeline, index = -1): object => {
-    const { nodes, world, leadership, eventCount } = timeline.viewAfter(index);
-    const roles = Object.values(nodes).map((node) => [node.role, node.term, node.commitIndex, node.log.size]);
-    return { roles, world, leadership, eventCount };
-  };
   const archived = all.outline.actions.filter(({ index }) => index < tiny.first);
   for (const { index } of archived.filter((_, place) => place % Math.ceil(archived.length / 3) === 0)) {
     const shown = finishSteps(readArchivedStretch(tiny, { index }));
@@ -120,4 +126,58 @@ it.each(seeds(20))('the archive shows actions of the random run %i at their inde
     expect(findMoment(byTime, { atUs })).toBeGreaterThanOrEqual(index);
     expect(byTime.viewAfter(findMoment(byTime, { atUs }) ?? -1).atUs).toBe(atUs);
   }
+});
+
+describe.each(['a replay', 'the archive'])('With old events from %s', (source) => {
+  const { signal } = new AbortController();
+  const open = (seed: number) => {
+    const run = stretch(drawRun(seed));
+    const events = recordRun(run);
+    const [all, tiny] = [timelineOf(run, events), timelineOf(run, events, TINY)];
+    const control = {
+      run: () => (source === 'a replay' ? Promise.resolve(run) : Promise.reject(new Error('No run.'))),
+    };
+    return { all, tiny, past: new PastEvents({ control, timeline: tiny, liveTimeline: tiny } as Playground) };
+  };
+
+  it.each(seeds(20))('the frames of the random run %i show its states of their times', async (seed) => {
+    const { all, past } = open(seed);
+    for (let frame = 0; frame <= 40; frame += 1) {
+      const atUs = Math.round((all.view.atUs * frame) / 40);
+      const { shown } = await past.showMoment(atUs, signal);
+      const expected = all.indexAt(atUs);
+      if (source === 'a replay') expect(shown.view).toEqual(all.viewAfter(expected));
+      // A heartbeat that the archive lacks has no time of its own.
+      expect({ ...stateAt(shown.timeline, shown.cursor), eventCount: expected + 1 }).toEqual(stateAt(all, expected));
+    }
+  });
+
+  it.each(seeds(20))('the diagram of the random run %i has the same folds, writes and requests', async (seed) => {
+    const { all, tiny, past } = open(seed);
+    for (const share of [0.3, 1]) {
+      const window = { fromUs: 0, toUs: all.view.atUs * share, follows: false };
+      const read = (timeline: Timeline, whole: Timeline): object => {
+        const tables = new EventTables(timeline, whole);
+        tables.advance(Infinity, () => 0);
+        const { folds } = foldLanes(layOutLanes(tables, 880, 540), tables, window, window.toUs);
+        const writes = tables.writes.filter(({ atUs }) => atUs <= window.toUs).map(({ atUs, text }) => [atUs, text]);
+        return { folds, writes, requests: tables.requests.rowAt('submittedUs', window.toUs) };
+      };
+      expect(read((await past.showStretch(window, signal)).shown.timeline, tiny)).toEqual(read(all, all));
+    }
+  });
+});
+
+it.each(seeds(20))('an export of the random run %i is the same if the timeline drops its events meanwhile', (seed) => {
+  const run = stretch(drawRun(seed));
+  const events = recordRun(run);
+  const write = (maxEvents: number): string => {
+    const live = timelineOf(run, events.slice(0, TINY), maxEvents);
+    const request = { format: 'ndjson', seed } as const;
+    const read = finishSteps(readForExport(live, request));
+    live.append(events.slice(TINY));
+    const prepared = prepareExport(read, { ...request, filter: { toUs: events[TINY / 2]?.atUs } });
+    return 'error' in prepared ? prepared.error : Array.from(prepared.pieces, ({ text }) => text).join('');
+  };
+  expect(write(TINY)).toBe(write(Number.MAX_SAFE_INTEGER));
 });
