@@ -38,12 +38,13 @@ export const electionWords: Wordings<'campaign' | 'split-vote' | 'election'> = {
         facts.map(({ node }) => node),
         4,
       );
-      if (facts.every(({ isInMinority }) => isInMinority)) return `${names} campaigned without a majority in reach.`;
+      if (facts.every(({ isInMinority }) => isInMinority)) {
+        return `${names} ${nameJointDeed(facts, 'started pre-votes')} without a majority in reach.`;
+      }
       // One of them may have won between two terms, so each keeps its place among the other facts.
       if (facts.some((fact) => wantedTermOf(fact) !== wantedTermOf(last))) return undefined;
       const cause = facts.every((fact) => fact.cause === 'timeout') ? 'timed out, and ' : '';
-      const deed = facts.every(({ isPreVote }) => isPreVote) ? 'started a pre-vote' : 'campaigned';
-      return `${names} ${cause}${deed} for term ${wantedTermOf(last)}.`;
+      return `${names} ${cause}${nameJointDeed(facts, 'started a pre-vote')} for term ${wantedTermOf(last)}.`;
     },
   },
   'split-vote': {
@@ -85,6 +86,13 @@ export const electionWords: Wordings<'campaign' | 'split-vote' | 'election'> = {
       `${countWord(facts.length)} leaders were elected, and at last ${tellWin(last, source)}`,
   },
 };
+
+/** A node that has sent only pre-votes has not campaigned. */
+function nameJointDeed(facts: readonly FactOf<'campaign'>[], preVoteDeed: string): string {
+  const candidates = new Set(facts.flatMap(({ node, isPreVote }) => (isPreVote ? [] : node)));
+  if (candidates.size === 0) return preVoteDeed;
+  return facts.every(({ node }) => candidates.has(node)) ? 'campaigned' : 'asked for votes or pre-votes';
+}
 
 function wantedTermOf({ term, isPreVote }: FactOf<'campaign'>): number {
   return isPreVote ? term + 1 : term;
