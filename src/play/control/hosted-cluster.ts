@@ -15,6 +15,8 @@ export interface HostedStatus {
   readonly isHostReachable: boolean;
   /** The host has started over, so it runs another cluster now. */
   readonly hasEnded: boolean;
+  /** A machine answers, but runs another version of Whitewater than this page. */
+  readonly hasOtherVersion?: boolean;
   /** The host has stopped further joins. */
   readonly isClosed: boolean;
   readonly isSlowMotion: boolean;

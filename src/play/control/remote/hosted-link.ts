@@ -61,6 +61,8 @@ export class HostedLink {
   #known: { readonly cluster: string; readonly roster: Roster } | undefined;
   #status: HostedStatus | undefined;
   #hasEnded = false;
+  /** The addresses at which the last attempt has met another version of Whitewater. */
+  readonly #otherVersions = new Set<string>();
   #isAlone = false;
   /** Where the machine that has served the page was then. */
   #origin: Place | undefined;
@@ -76,6 +78,8 @@ export class HostedLink {
       onState: (state) => this.#takeState(state),
       onLost: (loss, address) => {
         this.#hasEnded ||= loss === 'secret' && address === this.#hostAddress;
+        if (loss === 'version') this.#otherVersions.add(address);
+        else this.#otherVersions.delete(address);
         this.#isAlone ||= this.#known !== undefined && this.#countReached() < 2;
         this.#status = undefined;
       },
@@ -262,6 +266,9 @@ export class HostedLink {
       isHost: host?.isHost === true,
       isHostReachable: host !== undefined,
       hasEnded: this.#hasEnded && host === undefined,
+      hasOtherVersion: this.#mesh.connections.some(
+        ({ address, state }) => state === undefined && this.#otherVersions.has(address),
+      ),
       isClosed: roster.list.isClosed,
       isSlowMotion: roster.slowMotion.isOn,
       attendance: host?.state?.attendance,

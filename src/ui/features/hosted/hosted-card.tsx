@@ -53,6 +53,13 @@ export function Trouble({ hosted }: { readonly hosted: HostedStatus }) {
   const { view } = playground.liveTimeline;
   const present = { ...playground, view, shownUs: playground.clock.nowUs };
   const { problem } = accountOf(contextOf(present));
+  if (problem?.type === 'offline' && hosted.hasOtherVersion === true) {
+    return (
+      <GuideCard className="hosted-trouble" icon={TriangleAlert} title="This page is of another version" role="status">
+        <Translatable as="p">The cluster runs another version of Whitewater. Reload this page.</Translatable>
+      </GuideCard>
+    );
+  }
   if (isReconnecting(present, problem)) return <GuideCard icon={Wifi} title="Reconnecting…" role="status" />;
   if (problem?.type === 'offline') {
     return (

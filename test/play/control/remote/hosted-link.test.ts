@@ -23,7 +23,8 @@ vi.mock('../../../../src/adapter/protocol/hosted/machine-mesh.ts', () => ({
       mesh.change = (step) => {
         for (const connection of this.connections.filter(({ id }) => id === step.slice(1))) {
           connection.state = step.startsWith('+') ? stateOf(connection.id) : undefined;
-          if (connection.state === undefined) options.onLost('unreachable', connection.address);
+          if (connection.state === undefined)
+            options.onLost(step.startsWith('~') ? 'version' : 'unreachable', connection.address);
           else options.onState(connection.state);
         }
       };
@@ -54,4 +55,14 @@ it.each([
     mesh.change(step);
   }
   expect(played.join('').trim()).toBe(steps);
+});
+
+it('a page knows of another version only while the machine answers so', async () => {
+  mesh.machines = ['n1'];
+  const link = await HostedLink.connect({ address: '127.0.0.1:7401', secret: 'secret' }, () => new FakeSocket());
+  const seen = ['-n1', '~n1', '-n1', '~n1', '+n1'].map((step) => {
+    mesh.change(step);
+    return link.status.hasOtherVersion;
+  });
+  expect(seen).toEqual([false, true, false, true, false]);
 });

@@ -161,6 +161,12 @@ describe('the screen of a hosted cluster', () => {
     expect(card).not.toMatch(/majority|Start over|command/i);
   });
 
+  it('does not blame the network if the machines run another version', async () => {
+    await showHosted(['n1', 'n2', 'n3', 'n4', 'n5'], { devices: {}, hasOtherVersion: true });
+    expect(await screen.until(() => screen.text('.hosted-trouble'))).toContain('another version of Whitewater');
+    expect(document.body.textContent).not.toContain('offline');
+  });
+
   it('offers to join again if the host has given up the join of this tab', async () => {
     await showHosted([], {}, 'n6');
     expect(screen.text('.own-membership')).toBe('Join again');
