@@ -26,6 +26,8 @@ export interface Recording {
   readonly isPartial: boolean;
   readonly remark?: string;
   readonly examFailure?: RecordedFailure;
+  /** When the timeline of a real cluster began; see `start-date.ts`. */
+  readonly startedAt?: string;
   /** The name of each node's device, in a cluster of `whitewater host`. */
   readonly deviceNames?: Readonly<Record<string, string>>;
   /** In parts. */

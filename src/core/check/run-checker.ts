@@ -36,7 +36,7 @@ interface CheckedProvenance extends Provenance {
 /** Where a timeline comes from. A run of our own simulated nodes has none of the fields. */
 export interface RunOrigin {
   /** Set for a real cluster. */
-  readonly real?: Pick<Provenance, 'deviceNames'> | undefined;
+  readonly real?: Pick<Provenance, 'deviceNames' | 'startedAt'> | undefined;
   /** Set for an opened file, with the invariants that its events allow to check. */
   readonly file?: Partial<CheckedProvenance> | undefined;
   /** Set for the nodes of another program. */
@@ -45,10 +45,12 @@ export interface RunOrigin {
 
 /** The live checks and the exports of a timeline both start from this, so that a saved file gets the verdict of its run. */
 export function provenanceOf({ real, file, program }: RunOrigin): CheckedProvenance {
-  if (real !== undefined) return { origin: 'real', invariants: realInvariantNames, deviceNames: real.deviceNames };
+  if (real !== undefined) {
+    return { origin: 'real', invariants: realInvariantNames, deviceNames: real.deviceNames, startedAt: real.startedAt };
+  }
   if (program !== undefined) return { origin: 'program', invariants: program.invariants };
-  const { origin = 'simulator', invariants, isPartial, examFailure, deviceNames } = file ?? {};
-  return { origin, invariants, isPartial, examFailure, deviceNames };
+  const { origin = 'simulator', invariants, isPartial, examFailure, deviceNames, startedAt } = file ?? {};
+  return { origin, invariants, isPartial, examFailure, deviceNames, startedAt };
 }
 
 /** Skips stale reads, because they promise nothing. */

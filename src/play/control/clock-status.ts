@@ -70,8 +70,8 @@ export interface OpenedFile {
   /** The file does not name the unit of its times, so a person can choose it. */
   readonly hasOpenTimeUnit?: true;
   readonly origin: Origin;
-  /** When a recording of this browser began, in milliseconds since 1970. */
-  readonly startMs?: number;
+  /** When the timeline of a real cluster began; see `start-date.ts`. */
+  readonly startedAt?: string;
   /** The names that the file gives to the nodes, if they are others. */
   readonly names: Readonly<Record<NodeId, string>>;
   /** The invariants that its events suffice to check. */

@@ -40,4 +40,6 @@ export type ClusterUpdate =
       readonly cause?: ClusterNoticeCause;
       /** A timeline of a real cluster that has ended, and that the browser has not stored whole. */
       readonly formerTimeline?: Timeline;
+      /** When that timeline began. */
+      readonly formerStartedAt?: string;
     };

@@ -6,6 +6,8 @@ import type { HostedStatus } from './hosted-cluster.ts';
 export interface RealTime {
   /** The devices of a hosted cluster by node, with those that have left since the page attached. */
   readonly deviceNames?: Readonly<Record<NodeId, string>> | undefined;
+  /** When the timeline of a real cluster began; see `start-date.ts`. */
+  readonly startedAt?: string;
   /** The address to which the page attached, and the name of the cluster. */
   readonly address: string;
   readonly cluster: string;

@@ -1,3 +1,4 @@
+import { isAwaited } from '../../core/timeline/view/absence.ts';
 import { oneLine } from '../../core/base/text.ts';
 import type { Entry, NodeId } from '../../core/raft/types.ts';
 import { configurationBrief } from '../../core/timeline/describe/configuration-brief.ts';
@@ -15,7 +16,7 @@ export interface FinalLogs {
 
 export interface LogRow {
   readonly node: NodeId;
-  readonly state: 'leader' | 'down' | 'unreachable' | 'paused' | 'halted' | undefined;
+  readonly state: 'leader' | 'down' | 'unreachable' | 'unheard' | 'paused' | 'halted' | undefined;
   readonly term: number;
   readonly lastIndex: number;
   /** Undefined for a node that is down, because it has forgotten it. */
@@ -55,9 +56,10 @@ export function findFinalLogs(view: View, { provenance, config }: Excerpt): Fina
       return { term: entry.term, text: oneLine(textOf(entry, node, firstVoters), MAX_CELL_LENGTH), isCommitted };
     });
     const isSilent = view.world.machines[node.id]?.isUnreachable === true;
+    const silence = isAwaited(view.absence, node.id) ? 'unheard' : 'unreachable';
     return {
       node: node.id,
-      state: isSilent ? 'unreachable' : state,
+      state: isSilent ? silence : state,
       term: node.term,
       lastIndex: lastIndexOf(node),
       commitIndex,

@@ -37,12 +37,16 @@ export function drawDiagram(report: Report, excerpt: Excerpt): string {
   };
   const hasArrows = excerpt.handMessages.length > 0 && excerpt.handMessages.length <= MAX_ARROWS;
   const laneHeight = hasArrows ? 2 * LANE_HEIGHT : LANE_HEIGHT;
-  const { partitions, stops } = report.chronicle;
+  const { partitions, stops, absences } = report.chronicle;
   const names = [...spans.keys(), ...(partitions.length > 0 ? ['cut'] : [])];
   const height = names.length * laneHeight;
   const middleOf = (lane: number): number => (lane + 0.5) * laneHeight;
   const outages = excerpt.knowsRoles ? laterOutages(report.chronicle) : [];
   const shapes = [
+    ...drawStretches(absences, scale, (box, one) => {
+      const title = `<title>The page was away for ${durationOf(lengthOf(one, toUs))}</title>`;
+      return `<rect class="away" ${box} height="${height}">${title}</rect>`;
+    }),
     ...drawStretches(outages, scale, (box, one) => {
       const title = `<title>Outage: ${markDoubts(durationOf(lengthOf(one, toUs)), one)}</title>`;
       return `<rect class="outage" ${box} height="${height}">${title}</rect>`;
@@ -75,6 +79,7 @@ export function drawDiagram(report: Report, excerpt: Excerpt): string {
       : '',
     stops.some(({ state }) => state === 'paused') ? '<span><em class="paused"></em>paused</span>' : '',
     hasArrows ? '<span>A thin line is a message: ● received, ○ not yet, × lost</span>' : '',
+    absences.length > 0 ? '<span><em class="away"></em>the page was away</span>' : '',
     outages.length > 0 ? '<span><em class="outage"></em>outage</span>' : '',
   ];
   const label = 'The terms and leaders of the nodes over time. The episodes below tell the same.';

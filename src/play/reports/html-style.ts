@@ -24,6 +24,7 @@ figure line.paused { stroke-dasharray: 2 4; }
 figure line.pointer { stroke: var(--ink-soft); stroke-width: 1; }
 figure rect { fill: var(--hue, var(--ink-soft)); }
 figure rect.outage { fill: var(--broken); opacity: 0.14; }
+figure rect.away { fill: var(--ink-soft); opacity: 0.16; }
 figure rect.cut { fill: var(--broken); }
 figure ellipse { fill: var(--ink); }
 figure .number, figure .term { fill: var(--paper); font-size: 12px; font-weight: 600; }
@@ -35,6 +36,7 @@ figcaption { display: flex; flex-wrap: wrap; gap: 0 16px; color: var(--ink-soft)
 figcaption em { display: inline-block; width: 18px; height: 2px; margin-right: 6px; background: var(--ink-soft); vertical-align: middle; }
 figcaption em.leads { height: 10px; border-radius: 5px; }
 figcaption em.paused { border-top: 2px dotted; background: none; }
+figcaption em.away { height: 12px; opacity: 0.2; }
 figcaption em.outage { height: 12px; background: var(--broken); opacity: 0.2; }
 figcaption em.stop { width: auto; height: auto; background: none; color: var(--broken); font-size: 16px; font-style: normal; font-weight: 600; }
 article { display: grid; grid-template-columns: minmax(0, 1fr) auto; grid-template-rows: auto auto 1fr; gap: 0 32px; padding: 16px 0; border-top: 1px solid var(--line); }

@@ -223,6 +223,10 @@ function drawGantt({ chronicle, episodes }: Report, excerpt: Excerpt): string {
       ]),
     ),
     ...section(
+      'Page',
+      chronicle.absences.map((one) => barOf('away', 'done, ', one)),
+    ),
+    ...section(
       'Links',
       chronicle.partitions.map((one) => barOf('cut', 'crit, done, ', one)),
     ),

@@ -3,6 +3,7 @@ import { describeRegions } from '../../core/timeline/describe/describe-regions.t
 import { shownDelay } from '../../core/timeline/describe/words.ts';
 import type { RunConfig } from '../../core/run/run.ts';
 import type { Excerpt } from '../../core/timeline/export/excerpt.ts';
+import { nameDate } from '../../core/timeline/export/start-date.ts';
 import { type Chronicle, readChronicle } from '../narration/episodes/chronicle.ts';
 import { reportMoment } from '../narration/names/report-names.ts';
 import { type Summary, summarize } from '../narration/episodes/summary-words.ts';
@@ -30,10 +31,11 @@ export function* createReport(excerpt: ReportExcerpt): Generator<string, Report,
   const chronicle = yield* readChronicle(excerpt);
   const { episodes, earlier, leftOut } = yield* tellEpisodes(chronicle, excerpt);
   const { seed, fromUs, toUs, provenance } = excerpt;
+  const date = provenance.startedAt && nameDate(provenance.startedAt, fromUs);
   const source = { simulator: `seed ${seed}`, real: 'a real cluster', program: 'another program' }[provenance.origin];
   return {
     ...summarize(chronicle, findWriteFates(chronicle, excerpt), excerpt),
-    about: [countNodes(excerpt), durationOf(toUs - fromUs), source],
+    about: [countNodes(excerpt), durationOf(toUs - fromUs), source, ...(date === undefined ? [] : [date])],
     caveat: earlier ?? describeStart(excerpt),
     episodes,
     leftOut,

@@ -67,15 +67,15 @@ export class NoticeBoard {
   };
 
   /** Offers to save a timeline that nothing else keeps, and again if that fails. */
-  offerTimeline(message: string, timeline: Timeline): void {
+  offerTimeline(message: string, timeline: Timeline, startedAt: string | undefined): void {
     const accept = (): void =>
       void loadChunk(import('./save-real-timeline.ts'))
-        .then(({ saveRealTimeline }) => saveRealTimeline(timeline))
+        .then(({ saveRealTimeline }) => saveRealTimeline(timeline, startedAt))
         .catch((error: unknown) => {
           // The usual advice to reload would lose the timeline.
           const reason =
             error instanceof ChunkLoadError ? 'A part of this page could not be loaded.' : errorMessage(error);
-          this.offerTimeline(`The old timeline was not saved. ${reason}`, timeline);
+          this.offerTimeline(`The old timeline was not saved. ${reason}`, timeline, startedAt);
         });
     this.notify('problem', message, { label: 'Save old timeline', accept }, { type: 'unsaved' });
   }

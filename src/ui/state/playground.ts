@@ -262,7 +262,7 @@ function collectUpdates(store: PlaygroundStore, queue: InputQueue, board: Notice
       if (update.type === 'notice') {
         const { level, message, cause, formerTimeline } = update;
         if (formerTimeline === undefined) board.notify(level, message, undefined, cause);
-        else board.offerTimeline(message, formerTimeline);
+        else board.offerTimeline(message, formerTimeline, update.formerStartedAt);
         return;
       }
       next = { ...next, clock: update.clock };

@@ -23,6 +23,11 @@ it.each([
   ['latency 900', 'Links were slowed down', 'latency'],
   ['loss 50', 'Links lost messages', 'loss'],
   ['kill 2; kill 3', '2 nodes were killed', 'n2 and n3 were down'],
+  [
+    'kill 2; wait 100ms; revive 2; kill 3; wait 100ms; revive 3',
+    '2 nodes were killed',
+    'n2 and n3 were each down for 100 ms.',
+  ],
 ])('the summary names the only fault of “%s”', (steps, title, fault) => {
   const summary = summaryAfter(steps);
   expect(summary['title']).toBe(title);

@@ -82,7 +82,7 @@ it('the files of a real cluster are named by the local time, because it has no s
   expect(startOfFileName({ seed: 0, clock: real }, new Date(2027, 0, 5, 9, 7))).toBe('whitewater-2027-01-05-0907');
   const recording = {
     ...clock,
-    file: { origin: 'real', startMs: new Date(2027, 0, 2, 8, 5).getTime() },
+    file: { origin: 'real', startedAt: new Date(2027, 0, 2, 8, 5).toISOString() },
   } as typeof clock;
   expect(startOfFileName({ seed: 0, clock: recording })).toBe('whitewater-2027-01-02-0805');
   expect(startOfFileName({ seed: 7, clock })).toBe('whitewater-7');

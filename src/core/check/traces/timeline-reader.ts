@@ -3,6 +3,7 @@ import type { TimelineEvent } from '../../timeline/events/event.ts';
 import { eventSchema } from '../../timeline/events/event-schema.ts';
 import { anyText } from '../../timeline/events/message-schema.ts';
 import { TIMELINE_VERSION, type TimelineHeader } from '../../timeline/export/ndjson.ts';
+import { START_DATE_PATTERN } from '../../timeline/export/start-date.ts';
 import { type Origin, origins } from '../../timeline/events/origin.ts';
 import { noTermHues } from '../../timeline/view/term-hues.ts';
 import { timelineConfigSchema, describeSchemaError, moment, seed } from '../../run/run-schema.ts';
@@ -83,6 +84,12 @@ function isCutOff(json: string): boolean {
 
 const hue = v.picklist(noTermHues.unused);
 
+const NO_DATE = 'must be a date and time, such as "2027-01-08T09:30:00+01:00"';
+const startDate = v.pipe(
+  v.string(NO_DATE),
+  v.check((text) => START_DATE_PATTERN.test(text) && !Number.isNaN(Date.parse(text)), NO_DATE),
+);
+
 const failureSchema = v.object(
   {
     rule: v.exactOptional(anyText),
@@ -112,6 +119,7 @@ const headerSchema: v.GenericSchema<unknown, TimelineHeader> = v.object(
     state: v.exactOptional(v.array(eventSchema, 'must be a list')),
     omits: v.exactOptional(v.picklist(['heartbeats', 'events'], 'must be "heartbeats" or "events"')),
     termHues: v.exactOptional(v.array(v.tuple([moment, hue]), 'must be a list')),
+    startedAt: v.exactOptional(startDate),
     deviceNames: v.exactOptional(v.record(v.string(), anyText, 'must be an object')),
     remark: v.exactOptional(anyText),
     examFailure: v.exactOptional(failureSchema),
@@ -158,6 +166,7 @@ function readEvents(pieces: Iterable<string>): Trace {
     config,
     events: origin === 'real' ? events.map(markLostContact) : events,
     names: {},
+    ...(header.startedAt !== undefined && { startedAt: header.startedAt }),
     ...(header.deviceNames && { deviceNames: header.deviceNames }),
     invariants: invariantsWithout(omits).filter((name) => invariants?.includes(name) ?? true),
     isPartial: header.isPartial === true || firstIndex > 0 || omits === 'events',

@@ -30,6 +30,8 @@ export interface Trace {
   readonly remark?: string;
   /** Set if the events end with a failure of the exam. */
   readonly examFailure?: RecordedFailure;
+  /** When the timeline of a real cluster began; see `start-date.ts`. */
+  readonly startedAt?: string;
   /** The name of each node's device, in a cluster of `whitewater host`. */
   readonly deviceNames?: Readonly<Record<string, string>>;
   /** The hues that terms had in the run, if these events do not suffice to find them. */

@@ -200,6 +200,8 @@ const effects: { readonly [Type in Action['type']]: (action: ActionByType[Type])
       : 'The program of the node or its machine failed, so the node stopped.',
 };
 
+export const ABSENCE_MEANING = 'A page records nothing while it reloads or is closed. That is no fault of the nodes.';
+
 export const CONTACT_MEANING = 'The page reaches the node again. It may have restarted, or run all the time.';
 
 export function explainAction(action: Action, view?: View): string {

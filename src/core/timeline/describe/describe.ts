@@ -1,6 +1,6 @@
 import { ruleCatalog, type RuleId } from '../../raft/rule-catalog.ts';
 import { regainsContact } from '../../run/world.ts';
-import { CONTACT_MEANING, explainAction } from './describe-action.ts';
+import { ABSENCE_MEANING, CONTACT_MEANING, explainAction } from './describe-action.ts';
 import { type AnyMessage, type EventBody, type TimelineEvent, timeOf } from '../events/event.ts';
 import { textOf, textsByKind } from './event-texts.ts';
 import type { Reader } from './point-of-view.ts';
@@ -57,6 +57,7 @@ export function describe(timed: TimelineEvent, context?: View, reader?: Reader):
   const open = findOpenLinks(event);
   if (open !== undefined) return { text, why: explainOpenLinks(open), kind, noise };
   if (event.type === 'action') {
+    if (event.isPageAway === true) return { text, why: ABSENCE_MEANING, kind, noise };
     const isContact = event.isContact ?? regainsContact(event.action, context?.world);
     const why = isContact ? CONTACT_MEANING : explainAction(event.action, context);
     return { text, why, kind, noise };

@@ -196,6 +196,9 @@ const fault = {
     if (action.type === 'request') {
       return `${subjectDoes(action.client, 'request', reader)}: ${describeOperation(action.operation)}`;
     }
+    if (event.isPageAway === true) {
+      return `The page was away, and ${'node' in action ? `did not hear ${action.node}` : 'its load stopped'}`;
+    }
     if ('node' in action && (isContact ?? regainsContact(action, before?.world))) {
       return `${action.node} answers again`;
     }

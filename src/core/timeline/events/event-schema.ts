@@ -291,6 +291,7 @@ const action: v.GenericSchema<unknown, ActionEvent> = of('action', {
   isContact: v.exactOptional(v.literal(true)),
   openReason: v.exactOptional(v.picklist(['restart', 'unknown'])),
   isInitial: v.exactOptional(v.literal(true)),
+  isPageAway: v.exactOptional(v.literal(true)),
   command: v.exactOptional(commandTagSchema),
 });
 

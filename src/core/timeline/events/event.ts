@@ -143,6 +143,8 @@ export interface ActionEvent {
   readonly openReason?: OpenReason;
   /** The action only describes the state in which a page has found a real cluster. */
   readonly isInitial?: true;
+  /** The page was reloaded or closed at this moment, so it lost its nodes and ended its load. Nothing happened to the cluster. */
+  readonly isPageAway?: true;
   readonly command?: CommandTag;
 }
 

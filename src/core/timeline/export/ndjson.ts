@@ -6,6 +6,7 @@ import type { Origin } from '../events/origin.ts';
 import type { Action } from '../../run/action.ts';
 import { linksOfKeys } from '../../run/links.ts';
 import { isSameData, nodeIds } from '../../run/world.ts';
+import { isAwaited, isAway } from '../view/absence.ts';
 import type { NodeView, View } from '../view/view.ts';
 import { isWaiting } from '../../run/waiting.ts';
 
@@ -35,6 +36,8 @@ export interface TimelineHeader {
   readonly remark?: string;
   /** Set if the timeline ends with a failure of the exam. `remark` then says the same in words. */
   readonly examFailure?: RecordedFailure;
+  /** The date and time of the moment 0 in a real cluster; see `start-date.ts`. */
+  readonly startedAt?: string;
   /** The name of each node's device, in a cluster of `whitewater host`. */
   readonly deviceNames?: Readonly<Record<string, string>>;
   /** The invariants that the events suffice to check. Left out: all. */
@@ -55,7 +58,7 @@ export function lineOf(event: TimelineEvent): string {
 
 export function headerOf(excerpt: Excerpt): TimelineHeader {
   const { seed, config, firstIndex, dropped, filter, before, events, termHues } = excerpt;
-  const { origin, invariants, isPartial = false, examFailure, deviceNames } = excerpt.provenance;
+  const { origin, invariants, isPartial = false, examFailure, startedAt, deviceNames } = excerpt.provenance;
   const hasFailure = examFailure !== undefined && (events.at(-1)?.atUs ?? -1) >= examFailure.atUs;
   const remark = describeOldHeartbeats(excerpt);
   const omits = filter.actors !== undefined || filter.kinds !== undefined ? 'events' : 'heartbeats';
@@ -67,6 +70,7 @@ export function headerOf(excerpt: Excerpt): TimelineHeader {
     firstIndex,
     dropped,
     origin,
+    ...(startedAt !== undefined && { startedAt }),
     ...(deviceNames && { deviceNames }),
     ...(isPartial && { isPartial }),
     ...(invariants && { invariants }),
@@ -83,7 +87,7 @@ export function headerOf(excerpt: Excerpt): TimelineHeader {
  * and what each node knows. They leave out messages in flight, and the settings of links, disks and clocks.
  */
 function openingEvents(
-  { world, nodes, messages, hasHearing }: View,
+  { world, nodes, messages, hasHearing, absence }: View,
   config: RunConfig,
   atUs: number,
 ): readonly TimelineEvent[] {
@@ -107,7 +111,8 @@ function openingEvents(
     opening.push({ atUs, actor: from, event: { type: 'message-sent', ...sent } });
     if (isHeld === true) act({ type: 'change-message', messageId, from, to, change: { type: 'hold' } });
   }
-  for (const node of world.nodes) {
+  const away = world.nodes.filter((node) => isAway(absence) && isAwaited(absence, node));
+  for (const node of world.nodes.filter((id) => !away.includes(id))) {
     const { status, isUnreachable, isShutDown, failure: reason = '' } = world.machines[node] ?? {};
     if (isUnreachable === true) act({ type: 'crash', node, reason, isUnreachable });
     else if (status === 'down') act({ type: 'kill', node, ...(isShutDown && { reason: 'removed' }) });
@@ -124,7 +129,12 @@ function openingEvents(
       ? [{ atUs, actor, event: { type: 'stream-changed', state: 'lost' } }]
       : [],
   );
-  return [...opening, ...reports, ...losses, ...silences];
+  // They come last, because a report or another action would end the absence.
+  const absent = away.map((node): TimelineEvent => {
+    const action = { type: 'crash', node, reason: world.machines[node]?.failure ?? '', isUnreachable: true } as const;
+    return { atUs, actor: 'cluster', event: { type: 'action', action, isPageAway: true } };
+  });
+  return [...opening, ...reports, ...losses, ...silences, ...absent];
 }
 
 function reportOf(node: NodeView): NodeStateReport {

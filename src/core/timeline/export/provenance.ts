@@ -13,6 +13,8 @@ export interface Provenance {
   readonly isPartial?: boolean | undefined;
   /** Set if the events end with a failure of the exam. */
   readonly examFailure?: RecordedFailure | undefined;
+  /** When the timeline of a real cluster began, with the offset of its page from UTC: `2027-01-08T09:30:00.000+01:00`. */
+  readonly startedAt?: string | undefined;
   /** The name of each node's device, in a cluster of `whitewater host`. */
   readonly deviceNames?: Readonly<Record<string, string>> | undefined;
 }

@@ -1,5 +1,6 @@
 import type { NodeId } from '../../raft/types.ts';
 import type { NodeStateReport, TimelineEvent } from '../events/event.ts';
+import { followAbsence } from './absence.ts';
 import { type Draft, nodeDraft, type View } from './view.ts';
 
 // The record of what a page has heard is part of its timeline, so views and exports have it too. A node is heard from its state report
@@ -25,7 +26,9 @@ export function showsFormerLeader({ base, entries }: NodeStateReport): boolean {
 }
 
 /** Notes when the page loses a node, and what the other nodes prove about it. */
-export function foldContact(draft: Draft, { actor, event, happenedUs }: TimelineEvent): void {
+export function foldContact(draft: Draft, timed: TimelineEvent): void {
+  const { actor, event, happenedUs } = timed;
+  draft.absence = followAbsence(draft.absence, timed);
   const { atUs, nodes, leadership, world } = draft;
   // The page can know of a node's end before it has the events from before that. They give it no role.
   const isPosthumous =

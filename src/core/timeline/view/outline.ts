@@ -2,6 +2,7 @@ import type { NodeId, Role } from '../../raft/types.ts';
 import { type Action, isByMachine } from '../../run/action.ts';
 import type { ActionEvent, TimelineEvent } from '../events/event.ts';
 import type { RunConfig } from '../../run/run.ts';
+import { type Absence, type AbsencePart, findAbsencePart, followAbsence, isAwaited, isAway } from './absence.ts';
 import { findSilence } from './outside-faults.ts';
 import type { Mutable, View } from './view.ts';
 import {
@@ -25,13 +26,16 @@ export interface NodeSpan {
   readonly status: Machine['status'] | 'halted';
   /** The status is `down` only because the page does not hear this real node. It may be running. */
   readonly isUnreachable?: true | undefined;
+  /** The page does not hear it only because the page was away. */
+  readonly isAwaited?: true | undefined;
 }
 
 /** The page makes these events in the name of a node, so they are no sign of life. */
 const pageEvents: ReadonlySet<string> = new Set(['node-left', 'stream-changed']);
 
-export function nameStatus({ status, isUnreachable }: NodeSpan): string {
-  return isUnreachable === true ? 'unreachable' : status;
+export function nameStatus(span: NodeSpan): string {
+  if (span.isAwaited === true) return 'out of sight';
+  return span.isUnreachable === true ? 'unreachable' : span.status;
 }
 
 /** A node that led a term. Two can overlap: a leader that is cut off does not know of the next one. */
@@ -68,6 +72,8 @@ export interface ActionMark extends OutlineMark {
   readonly isByHand?: true;
   /** The page found a real cluster in this state. */
   readonly isInitial?: true;
+  /** The page was away from here on, which is no action. */
+  readonly isPageAway?: true;
   readonly command?: CommandTag;
   /** An earlier mark has another part of the same action. */
   readonly isLaterPart?: true;
@@ -122,6 +128,8 @@ export class Outline {
   readonly #silentLeaders = new Map<NodeId, Mutable<LeaderSpan>>();
   #networks: Mutable<NetworkSpan>[];
   #actions: ActionMark[] = [];
+  #absences: Mutable<Span>[] = [];
+  #absence: Absence | undefined;
   readonly #commands = new RecentCommands<true>();
   readonly #moves: MoveMark[] = [];
   readonly #config: RunConfig;
@@ -137,6 +145,7 @@ export class Outline {
   constructor(config: RunConfig, before?: View) {
     this.#config = config;
     this.#world = before?.world ?? initialWorld(config);
+    this.#followAbsence(before?.absence, before?.atUs ?? 0);
     const { nodes, cuts } = this.#world;
     this.#networks = [{ fromUs: 0, toUs: Infinity, nodes, cuts }];
     for (const node of nodes) {
@@ -165,6 +174,11 @@ export class Outline {
 
   get networks(): readonly NetworkSpan[] {
     return this.#networks;
+  }
+
+  /** The times in which the page of a real cluster was away. */
+  get absences(): readonly Span[] {
+    return this.#absences;
   }
 
   /** The actions of a person, a script or the fuzzer, without requests. */
@@ -212,12 +226,24 @@ export class Outline {
   /** Takes the next event of the timeline and its index. */
   add(timed: TimelineEvent, index: number): void {
     if (this.#silentLeaders.size > 0 && !pageEvents.has(timed.event.type)) this.#resumeLeader(timed.actor);
-    if (timed.leaderContact !== undefined) this.#endSilentLeader(timed);
+    const part = findAbsencePart(timed.event, this.#absence);
+    this.#followAbsence(followAbsence(this.#absence, timed), timed.atUs);
+    if (timed.leaderContact !== undefined && part === undefined) this.#endSilentLeader(timed);
     const countBefore = this.#spanCount;
-    this.#read(timed, index);
+    this.#read(timed, index, part);
     if (timed.happenedUs === undefined || this.#spanCount === countBefore) return;
     const [oldestUs = 0] = this.#latePlacesUs.add(timed.atUs);
     if (this.#latePlacesUs.size > MAX_OUTLINE_SPANS) this.#latePlacesUs.delete(oldestUs);
+  }
+
+  #followAbsence(absence: Absence | undefined, atUs: number): void {
+    const wasAway = isAway(this.#absence);
+    this.#absence = absence;
+    if (wasAway === isAway(absence)) return;
+    const last = this.#absences.at(-1);
+    if (wasAway && last !== undefined) last.toUs = atUs;
+    else this.#absences.push({ fromUs: atUs, toUs: Infinity });
+    if (this.#absences.length > MAX_OUTLINE_SPANS) this.#absences = dropShortest(this.#absences);
   }
 
   /** The page notices a silence only when others campaign, or when it gives up the node. The span ends at the leader's last event. */
@@ -249,10 +275,10 @@ export class Outline {
     this.#openLeaders.set(node, led);
   }
 
-  #read({ atUs, happenedUs, actor, event }: TimelineEvent, index: number): void {
+  #read({ atUs, happenedUs, actor, event }: TimelineEvent, index: number, part: AbsencePart | undefined): void {
     switch (event.type) {
       case 'action':
-        if (event.action.type !== 'request') this.#act(event, atUs, index, happenedUs);
+        if (event.action.type !== 'request') this.#act(event, atUs, index, happenedUs, part);
         this.#move(event.action, atUs, index);
         return;
       case 'started':
@@ -305,10 +331,11 @@ export class Outline {
     { action, isInitial, openReason, command }: ActionEvent,
     atUs: number,
     index: number,
-    happenedUs?: number,
+    happenedUs: number | undefined,
+    part: AbsencePart | undefined,
   ): void {
     if (openReason !== undefined) return this.#changeWorld(changeWorld(this.#world, action, atUs), atUs);
-    const isFault = findFault(action, this.#world) !== undefined;
+    const isFault = part === undefined && findFault(action, this.#world) !== undefined;
     const isContact = regainsContact(action, this.#world);
     this.#actions.push({
       atUs,
@@ -320,6 +347,8 @@ export class Outline {
       ...(isContact && { isContact }),
       ...(this.#world.byHand && { isByHand: true }),
       ...(isInitial && { isInitial }),
+      ...(part === 'start' && { isPageAway: true }),
+      ...(part === 'later' && { isLaterPart: true }),
       ...(canBeginWhole(action) && { before: this.#world }),
       ...(command && { command }),
       ...(command && this.#commands.get(command) && { isLaterPart: true }),
@@ -329,6 +358,9 @@ export class Outline {
     if (findDataLoss(action) === 'silent') this.#firstLie = Math.min(this.#firstLie, index);
     if (this.#actions.length > MAX_OUTLINE_SPANS) this.#actions = this.#actions.slice(MAX_OUTLINE_SPANS / 2);
     this.#changeWorld(changeWorld(this.#world, action, atUs), atUs);
+    // An awaited node that the page tries in vain keeps its status.
+    if (action.type === 'crash' && this.#spans.get(action.node)?.at(-1)?.isAwaited === true)
+      this.#change(action.node, atUs, {});
   }
 
   #move(action: Action, atUs: number, index: number): void {
@@ -373,17 +405,27 @@ export class Outline {
     const { role, term, status } = { ...before, ...change };
     const isOpen = last?.toUs === Infinity;
     const isUnreachable = (change.status === undefined ? last : change)?.isUnreachable;
-    const hasSameStatus = last?.status === status && last.isUnreachable === isUnreachable;
+    const awaited = (isUnreachable && isAwaited(this.#absence, node)) || undefined;
+    const hasSameStatus = last?.status === status && last.isUnreachable === isUnreachable && last.isAwaited === awaited;
     if (isOpen && last.role === role && last.term === term && hasSameStatus) return;
     const led = isOpen && last.role === 'leader';
     if (led && (role !== 'leader' || last.term !== term)) this.#endLeader(node, atUs);
     if (role === 'leader' && !(led && last.term === term)) this.#startLeader(node, term, atUs, index);
     if (isOpen && last.fromUs === atUs) {
       Object.assign(last, { role, term, status }, last.isUnreachable === isUnreachable ? {} : { isUnreachable });
+      if (last.isAwaited !== awaited) last.isAwaited = awaited;
       return;
     }
     if (isOpen) last.toUs = atUs;
-    spans.push({ fromUs: atUs, toUs: Infinity, role, term, status, ...(isUnreachable && { isUnreachable }) });
+    spans.push({
+      fromUs: atUs,
+      toUs: Infinity,
+      role,
+      term,
+      status,
+      ...(isUnreachable && { isUnreachable }),
+      ...(awaited && { isAwaited: awaited }),
+    });
     this.#spanCount += 1;
     if (this.#spanCount > MAX_OUTLINE_SPANS) this.#mergeSpans();
   }
@@ -487,7 +529,12 @@ function mergeSpans(spans: readonly Mutable<NodeSpan>[]): Mutable<NodeSpan>[] {
     }
     if (lengthOf(span) > longestUs) {
       longestUs = lengthOf(span);
-      Object.assign(group, { role: span.role, status: span.status, isUnreachable: span.isUnreachable });
+      Object.assign(group, {
+        role: span.role,
+        status: span.status,
+        isUnreachable: span.isUnreachable,
+        isAwaited: span.isAwaited,
+      });
     }
     Object.assign(group, { toUs: span.toUs, term: span.term });
   }

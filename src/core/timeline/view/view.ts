@@ -1,3 +1,4 @@
+import type { Absence } from './absence.ts';
 import { isImmutable, type List, type Map as ImmutableMap, type OrderedMap } from 'immutable';
 import type { RequestOutcome } from '../../kv/client-message.ts';
 import type { Operation } from '../../kv/command.ts';
@@ -60,6 +61,8 @@ export interface View {
   readonly otherOutages?: readonly Outage[] | undefined;
   /** Set once the events tell when the page lacked those of a node. See `contact.ts`. */
   readonly hasHearing?: true | undefined;
+  /** Set from a reload of a real cluster's page until it has news of each node. See `absence.ts`. */
+  readonly absence?: Absence | undefined;
   /**
    * The requests of all clients: how many have no outcome, and how many failed or ended with an unknown outcome since the
    * last outage began. `misdirected` names the last {@link MAX_MISDIRECTED} that went to the former leader first.
@@ -321,6 +324,7 @@ export function openDraft(view: View): Draft {
     interruptions: view.interruptions,
     otherOutages: view.otherOutages,
     hasHearing: view.hasHearing,
+    absence: view.absence,
     traffic: view.traffic,
     applied: view.applied,
     move: view.move,
@@ -358,6 +362,7 @@ export function closeDraft(draft: Draft): View {
     interruptions,
     ...(draft.otherOutages && { otherOutages: draft.otherOutages }),
     ...(draft.hasHearing && { hasHearing: true }),
+    ...(draft.absence && { absence: draft.absence }),
     traffic,
     ...(draft.applied && { applied: draft.applied }),
     ...(draft.move && { move: draft.move }),

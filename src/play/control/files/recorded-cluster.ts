@@ -7,7 +7,7 @@ import type { Run } from '../../../core/run/run.ts';
 import type { Timeline } from '../../../core/timeline/timeline.ts';
 import type { View } from '../../../core/timeline/view/view.ts';
 import type { World } from '../../../core/run/world.ts';
-import type { ClockStatus, OpenedFile } from '../clock-status.ts';
+import type { ClockStatus } from '../clock-status.ts';
 import type { ClusterControl } from '../cluster-control.ts';
 import { ClusterError, READ_ONLY } from '../cluster-error.ts';
 import type { ClusterStatus } from '../status-types.ts';
@@ -17,7 +17,7 @@ import { statusOf } from '../cluster-status.ts';
 import { RequestIds, UndoStack } from '../run/action-log.ts';
 import { ClusterBase } from '../run/cluster-base.ts';
 
-type FileFacts = Omit<Trace, 'events'> & Pick<OpenedFile, 'startMs'>;
+type FileFacts = Omit<Trace, 'events'>;
 
 const AT_ITS_END = 'The file ends here. Go to an earlier moment to play it.';
 
@@ -117,7 +117,7 @@ export class RecordedCluster extends ClusterBase implements ClusterControl {
   }
 
   protected get clockStatus(): ClockStatus {
-    const { format, hasOpenTimeUnit, origin, names, isPartial, remark, examFailure, deviceNames, startMs } =
+    const { format, hasOpenTimeUnit, origin, names, isPartial, remark, examFailure, deviceNames, startedAt } =
       this.#trace;
     const invariants: readonly InvariantName[] = this.#trace.invariants;
     return {
@@ -138,7 +138,7 @@ export class RecordedCluster extends ClusterBase implements ClusterControl {
         ...remarkOf(examFailure && describeRecordedFailure(examFailure), remark),
         ...(examFailure && { examFailure }),
         ...(deviceNames && { deviceNames }),
-        ...(startMs !== undefined && { startMs }),
+        ...(startedAt !== undefined && { startedAt }),
       },
     };
   }

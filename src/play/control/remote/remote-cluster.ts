@@ -1,3 +1,4 @@
+import { formatStartDate } from '../../../core/timeline/export/start-date.ts';
 import { membersOf, type NodeId } from '../../../core/raft/types.ts';
 import type { Action } from '../../../core/run/action.ts';
 import { type ActorId, type TimelineEvent, withoutRecord } from '../../../core/timeline/events/event.ts';
@@ -416,6 +417,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
       real: {
         address: this.#options.address,
         cluster: introduction.cluster,
+        startedAt: this.#startedAt,
         behindUs,
         pictureAgeUs: this.#nodes.measurePictureAgeUs(liveWorld),
         ...(playing && this.#nodes.isReconnecting && { isReconnecting: true }),
@@ -528,6 +530,11 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     this.#tell(await notice);
   }
 
+  /** A continued timeline keeps the start that its first page saw, even if the time of day was set since. */
+  get #startedAt(): string {
+    return formatStartDate(this.#feed.continued?.claimed.head.originUs ?? this.#nodes.startedUs);
+  }
+
   #tell(notice: ClusterUpdate): void {
     if (this.#listenerCount === 0) this.#unreadNotices.push(notice);
     else this.emit(notice);
@@ -536,6 +543,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
   /** Ends all that belongs to the former cluster, at once. Resolves to the notice that says so, when its recording is closed. */
   async #endReplaced(): Promise<ClusterUpdate> {
     const { timeline, view, clerk, load, member } = this.#attached;
+    const formerStartedAt = this.#startedAt;
     const sentences = [
       `${REPLACED}, so a new timeline starts.`,
       clerk.pendingCount > 0 && 'The outcome of your open requests is unknown.',
@@ -556,7 +564,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     const message = sentences.filter((sentence) => sentence !== false).join(' ');
     return (await closing)
       ? { type: 'notice', level: 'problem', message: `${message} Runs has the old timeline.` }
-      : { type: 'notice', level: 'problem', message, formerTimeline: timeline };
+      : { type: 'notice', level: 'problem', message, formerTimeline: timeline, formerStartedAt };
   }
 
   /** If this page was a member before it was reloaded, starts the same node again. */

@@ -45,6 +45,7 @@ export function commandOf({ action, atUs, before, command, whole }: ToldAction):
 /** The shortest name, for the diagram. */
 export function labelOf(noted: ToldAction): string {
   const { action, command, whole } = noted;
+  if (noted.absence !== undefined) return 'Page away';
   if (whole !== undefined) return labelWhole(whole);
   if (action.type === 'cut' && countPairs(action.links) === 1) return capitalize(commandOf(noted));
   if (command?.slowMotion !== undefined) return 'Slow motion';
@@ -167,9 +168,10 @@ function listTargets({ action, before: { world, messages } }: NotedAction): read
 }
 
 export function wordsOf(
-  { action, before, after, atUs, command, whole }: ToldAction,
+  { action, before, after, atUs, command, whole, absence }: ToldAction,
   name = (id: NodeId): string => id,
 ): ActionWords {
+  if (absence !== undefined) return { clause: plainClause('the page was away'), fault: undefined };
   if (command?.slowMotion !== undefined) {
     return { clause: namedClause(`Slow motion ${command.slowMotion === 'on' ? 'begins' : 'ends'}`), fault: undefined };
   }

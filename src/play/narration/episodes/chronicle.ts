@@ -6,6 +6,7 @@ import type { CommandTag } from '../../../core/timeline/events/command-tag.ts';
 import { createNoiseTest, type Excerpt, type Row, rowsOf } from '../../../core/timeline/export/excerpt.ts';
 import type { Action } from '../../../core/run/action.ts';
 import { isLoadClient } from '../../../core/run/load.ts';
+import { findAbsencePart, isAwaited, isAway } from '../../../core/timeline/view/absence.ts';
 import { isOutOfSight } from '../../../core/timeline/view/contact.ts';
 import { listLostLinks } from '../../../core/timeline/view/outside-faults.ts';
 import type { View } from '../../../core/timeline/view/view.ts';
@@ -32,6 +33,8 @@ export interface NotedAction extends Noted {
   readonly command?: CommandTag;
   /** Set for a command that real nodes have carried out: the world after the last of its parts. */
   readonly after?: World;
+  /** Set if it stands for a time in which the page was away. */
+  readonly absence?: Stretch;
 }
 
 export interface NotedRequest extends Stretch {
@@ -59,6 +62,8 @@ export interface Chronicle {
   /** The times in which no leader could commit a new write. The wait for the first leader is one of them. */
   readonly outages: Outage[];
   readonly blindSpots: BlindSpot[];
+  /** The times in which the page was away. They are no stops. */
+  readonly absences: Stretch[];
   readonly stops: Stop[];
   /** The times in which any link was cut. */
   readonly partitions: Stretch[];
@@ -117,6 +122,7 @@ export class ChronicleWriter {
   /** A live reader has no filter. */
   readonly #isFiltered: boolean;
   #hasLoad = false;
+  #absence: View['absence'];
 
   constructor(excerpt: Start & Partial<Pick<Excerpt, 'filter'>>) {
     const { before, firstIndex, fromUs } = excerpt;
@@ -132,6 +138,7 @@ export class ChronicleWriter {
       requests: [],
       outages: this.#outages.outages,
       blindSpots: [],
+      absences: [],
       stops: [],
       partitions: [],
       disconnections: [],
@@ -190,6 +197,7 @@ export class ChronicleWriter {
       takeWhere<{ readonly index: number }>(list, (one) => one.index < index);
     }
     const isOver = ({ end }: Stretch): boolean => end !== undefined && end.index < index;
+    takeWhere(this.chronicle.absences, isOver);
     for (const list of [requests, stops, partitions, blindSpots, disconnections]) takeWhere<Stretch>(list, isOver);
     this.#outages.forgetOld();
   }
@@ -217,10 +225,17 @@ export class ChronicleWriter {
       case 'action': {
         if (event.action.type === 'request') return;
         const { action, command, openReason } = event;
-        if (openReason === undefined) {
-          this.#noteAction(row, { ...noted, action, before: row.before, ...(command && { command }) });
-        }
         this.#followWorld(row.after, noted);
+        const part = findAbsencePart(event, row.before.absence);
+        if (openReason !== undefined || part === 'later') return;
+        const absence = part && chronicle.absences.at(-1);
+        this.#noteAction(row, {
+          ...noted,
+          action,
+          before: row.before,
+          ...(command && { command }),
+          ...(absence && { absence }),
+        });
         return;
       }
       case 'started':
@@ -301,7 +316,10 @@ export class ChronicleWriter {
   #followWorld(view: View, noted: Noted, isInitial = false): void {
     this.#hasLoad = view.world.load !== undefined;
     follow(this.chronicle.disconnections, listLostLinks(view).length > 0, noted);
+    follow(this.chronicle.absences, isAway(view.absence), noted);
     follow(this.chronicle.partitions, view.world.cuts.size > 0, noted);
+    const before = this.#absence;
+    this.#absence = view.absence;
     for (const node of new Set([...view.world.nodes, ...this.#openStops.keys()])) {
       const state = this.#stateOf(view, node);
       const open = this.#openStops.get(node);
@@ -309,7 +327,10 @@ export class ChronicleWriter {
       if (open !== undefined) open.end = noted;
       this.#openStops.delete(node);
       if (state === undefined) continue;
-      const stop = { start: noted, end: undefined, node, state, isInitial };
+      // A node that the page has awaited in vain was unreachable since the page's return.
+      const since =
+        state === 'unreachable' && isAwaited(before, node) ? this.chronicle.absences.at(-1)?.end : undefined;
+      const stop = { start: since ?? noted, end: undefined, node, state, isInitial };
       this.chronicle.stops.push(stop);
       this.#openStops.set(node, stop);
     }
@@ -317,6 +338,7 @@ export class ChronicleWriter {
 
   #stateOf(view: View, node: NodeId): Stop['state'] | undefined {
     const { world, nodes } = view;
+    if (isAwaited(view.absence, node)) return undefined;
     // The wait for a node's first report is no loss of contact.
     const hasReported = (nodes[node]?.term ?? 0) > 0;
     if (view.hasHearing === true && hasReported && isOutOfSight(view, node)) return 'unreachable';

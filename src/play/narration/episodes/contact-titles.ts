@@ -7,12 +7,16 @@ import { type ContactChange, findContactChange } from './contact.ts';
 
 /** The page only observes that it loses or regains contact, so these are not listed or counted as actions. */
 export function omitContactChanges(actions: readonly NotedAction[]): readonly NotedAction[] {
-  return actions.filter(({ action, before }) => findContactChange(action, before) === undefined);
+  return actions.filter(
+    ({ action, before, absence }) => absence === undefined && findContactChange(action, before) === undefined,
+  );
 }
 
-/** Empty unless all actions are such changes. */
+/** Empty unless all actions are such changes. The page's absence is none, because it concerns no node. */
 export function listContactChanges(actions: readonly NotedAction[]): readonly ContactChange[] {
-  const changes = actions.flatMap(({ action, before }) => findContactChange(action, before) ?? []);
+  const changes = actions.flatMap(({ action, before, absence }) =>
+    absence ? [] : (findContactChange(action, before) ?? []),
+  );
   return changes.length === actions.length ? changes : [];
 }
 

@@ -1,5 +1,6 @@
 import { type EventBody, timeOf } from '../../../core/timeline/events/event.ts';
 import type { Excerpt, Row } from '../../../core/timeline/export/excerpt.ts';
+import { findAbsencePart } from '../../../core/timeline/view/absence.ts';
 import { CauseFinder } from './cause-finder.ts';
 import { isInitialState } from './contact.ts';
 import { type Cut, isDuringOutage, type Situation } from './cut.ts';
@@ -76,6 +77,8 @@ export class EpisodeCutter {
   /** Returns undefined if the event continues the current episode. The first rule that applies decides. */
   #findCause(row: Row, situation: Situation, changes: readonly ConnectionChange[]): Cut['cause'] | undefined {
     if (situation.isQuiet || isInitialState(row.event.event)) return undefined;
+    const part = row.event.event.type === 'action' ? findAbsencePart(row.event.event, row.before.absence) : undefined;
+    if (part !== undefined) return part === 'start' ? 'action' : undefined;
     if (this.#symptoms.continuesFault(row, this.#current, situation)) return undefined;
     if (situation.isOtherWrite && this.#isAtRest(row, situation)) return 'request';
     const step = this.#steps?.place(row);

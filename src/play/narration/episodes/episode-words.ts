@@ -1,4 +1,5 @@
 import { countOf, durationOf, listed } from '../../../core/base/text.ts';
+import { isAway } from '../../../core/timeline/view/absence.ts';
 import { workingLeader } from '../../../core/timeline/view/membership.ts';
 import type { View } from '../../../core/timeline/view/view.ts';
 import { timeOf } from '../../../core/timeline/events/event.ts';
@@ -14,6 +15,7 @@ import { wordingOf } from '../words/fact-words.ts';
 import { listActions } from './action-list-titles.ts';
 import { labelEpisode } from './episode-labels.ts';
 import { titleOf } from './episode-titles.ts';
+import { tellStretches } from './stretch-words.ts';
 
 /** The events around an episode. */
 interface EpisodeContext extends Pick<Excerpt, 'provenance' | 'config' | 'knowsRoles' | 'toUs' | 'spacing'> {
@@ -50,6 +52,7 @@ export function tellEpisode(episode: Episode, context: EpisodeContext): EpisodeW
   const facts = selectFacts(episode);
   const all = [
     { text: listActions(episode.actions, context), rank: 11, order: -1 },
+    { text: tellAbsence(episode, context), rank: 11, order: -2 },
     { text: tellInitialLeader(episode, context), rank: 8, order: -1 },
     ...tellFacts(facts, context),
     ...tellLeaseWaits(episode, facts, context),
@@ -171,7 +174,19 @@ function tellOpenOutage({ outages, endIndex, after }: Episode, context: EpisodeC
   return isPlain ? 'At the end, the leader was not yet able to commit new writes.' : undefined;
 }
 
-function tellBlindSpot({ after, fromUs, hasBlindSpot }: Episode, context: EpisodeContext): string | undefined {
+function tellAbsence({ actions }: Episode, { toUs }: EpisodeContext): string | undefined {
+  const absence = actions[0]?.absence;
+  return absence && `It recorded nothing ${tellStretches([absence], toUs)}, so that time is a blind spot.`;
+}
+
+function tellBlindSpot(
+  { actions, before, after, fromUs, hasBlindSpot }: Episode,
+  context: EpisodeContext,
+): string | undefined {
+  if (isAway(after.absence)) return actions[0]?.absence ? undefined : 'The page was away.';
+  // The wait for a majority's reports after an absence is no second blind spot.
+  const isReturning = actions[0]?.absence !== undefined || before.absence !== undefined;
+  if (isReturning && (after.leadership.state !== 'unknown' || after.absence !== undefined)) return undefined;
   const { state, proof } = after.leadership;
   const hasRecord = after.hasHearing === true;
   if (hasRecord && !hasBlindSpot) return undefined;

@@ -1,6 +1,7 @@
 import type { NodeId } from '../../../core/raft/types.ts';
 import { findOpenLinks } from '../../../core/timeline/events/open-links.ts';
 import type { Row } from '../../../core/timeline/export/excerpt.ts';
+import { findAbsencePart } from '../../../core/timeline/view/absence.ts';
 import { type ContactChange, findContactChange } from './contact.ts';
 import { type Cut, isDuringOutage, type Situation } from './cut.ts';
 import type { ConnectionChange } from './lost-connections.ts';
@@ -98,10 +99,12 @@ export class FaultSymptoms {
   }
 }
 
-/** It reads the view only for an action, because a live reader has to fold it first. */
+/** The page's own absence is no symptom. It reads the view only for an action, because a live reader has to fold it first. */
 function contactChangeOf(row: Row): ContactChange | undefined {
   const { event } = row.event;
-  return event.type === 'action' && event.action.type !== 'request'
+  return event.type === 'action' &&
+    event.action.type !== 'request' &&
+    findAbsencePart(event, row.before.absence) === undefined
     ? findContactChange(event.action, row.before)
     : undefined;
 }

@@ -4,11 +4,12 @@ import type { Doubts } from '../../../core/timeline/events/outage-types.ts';
 import type { Excerpt } from '../../../core/timeline/export/excerpt.ts';
 import { nameLeaderless, nameQuorum, reportMoment, stopsWrites } from '../names/report-names.ts';
 import { ESTIMATE_MEANING } from '../words/outage-words.ts';
-import { type BlindSpot, findLongestGapUs, hasLaterTerm } from './blind-spots.ts';
+import { findLongestGapUs, hasLaterTerm } from './blind-spots.ts';
 import type { Chronicle } from './chronicle.ts';
 import { type Outage, saysNothing } from './outage-writer.ts';
 import { tellStretches, tellTotal } from './stretch-words.ts';
 import { lengthOf } from './stretches.ts';
+import { isAbsence } from './unseen-changes.ts';
 
 /** The outages after the wait for the first leader, and the part of that wait after a setback. */
 export function laterOutages({ outages, after }: Chronicle): readonly Outage[] {
@@ -36,7 +37,7 @@ export function tellOutages(chronicle: Chronicle, excerpt: Excerpt): string {
   const longestUs = findLongestUs(laterOutages(chronicle), toUs);
   const isSecond = blindSpots.some((spot) => findLongestGapUs(spot, toUs) > longestUs);
   const seen = tellSeenOutages(chronicle, first, excerpt, isSecond);
-  const blind = tellBlindSpots(blindSpots, toUs);
+  const blind = tellBlindSpots(chronicle, toUs);
   if (blind === undefined) return seen ?? tellNoOutage(chronicle, first, excerpt);
   if (seen === undefined) return hasGlimpse(chronicle) ? `${blind} ${GLIMPSE}` : blind;
   return isSecond ? `${blind} ${seen}` : `${seen} ${blind}`;
@@ -108,8 +109,8 @@ function tellSeenOutages(
   return sentences.filter((sentence) => sentence !== false).join(' ');
 }
 
-function tellBlindSpots(spots: readonly BlindSpot[], toUs: number): string | undefined {
-  const [worst, ...others] = [...spots].sort(
+function tellBlindSpots(chronicle: Chronicle, toUs: number): string | undefined {
+  const [worst, ...others] = [...chronicle.blindSpots].sort(
     (one, other) => findLongestGapUs(other, toUs) - findLongestGapUs(one, toUs),
   );
   if (worst === undefined) return undefined;
@@ -117,8 +118,15 @@ function tellBlindSpots(spots: readonly BlindSpot[], toUs: number): string | und
   const otherCommits = others.reduce((sum, spot) => sum + (spot.commits?.count ?? 0), 0);
   const question = commits === undefined ? 'tell whether writes could commit' : 'rule out an outage';
   const election = 'came back to a later term, so an election took place.';
+  const isOnlyAway = chronicle.blindSpots.every((spot) => isAbsence(spot, chronicle));
+  if (isOnlyAway) {
+    // The line Contact has the length.
+    const blind = 'The page cannot tell whether writes could commit while it was away.';
+    return chronicle.blindSpots.some(hasLaterTerm) ? `${blind} It ${election}` : blind;
+  }
+  const lack = isAbsence(worst, chronicle) ? 'was away, so it cannot' : 'heard too few nodes to';
   const sentences = [
-    `${capitalize(tellStretches([worst], toUs))}, the page heard too few nodes to ${question}.`,
+    `${capitalize(tellStretches([worst], toUs))}, the page ${lack} ${question}.`,
     hasLaterTerm(worst) && `It ${election}`,
     commits !== undefined && `In that time a leader committed ${pluralize(commits.count, 'entry', 'entries')}.`,
     others.length > 0 &&

@@ -14,6 +14,8 @@ export function nameStops(stops: readonly Stop[]): string {
 
 /** The most sentences about stopped nodes. Beyond it the stops are counted. */
 const MAX_NAMED = 3;
+/** The share of their length by which two stops can differ in their start, and still be told as one. */
+const MAX_SHIFT = 0.05;
 export const FOR_UNKNOWN_TIME = 'for an unknown time';
 
 export function isLostContact({ state }: Stop): boolean {
@@ -45,27 +47,37 @@ export function tellStops(
     const key = `${stop.node} ${stop.state}`;
     byNode.set(key, [...(byNode.get(key) ?? []), stop]);
   }
-  // Nodes that stopped together share a sentence.
-  const alike = new Map<string, string[]>();
+  // Nodes with the same words share a sentence. Equal lengths do not mean the same time, so it then says "each".
+  const alike = new Map<string, Stop[][]>();
   for (const same of byNode.values()) {
     const [first] = same;
     if (first === undefined) continue;
     const rest = `${first.state} ${same.some(isUnseen) ? FOR_UNKNOWN_TIME : tellStretches(same, toUs)}`;
-    alike.set(rest, [...(alike.get(rest) ?? []), first.node]);
+    alike.set(rest, [...(alike.get(rest) ?? []), same]);
   }
-  const stopped = [...alike].map(
-    ([rest, nodes]) => `${listNodes(excerpt, nodes, 5)} ${nodes.length === 1 ? 'was' : 'were'} ${rest}.`,
-  );
+  const stopped = [...alike].map(([rest, lists]) => {
+    const nodes = lists.flatMap(([first]) => first?.node ?? []);
+    const verb = nodes.length === 1 ? 'was' : areTogether(lists, toUs) ? 'were' : 'were each';
+    return `${listNodes(excerpt, nodes, 5)} ${verb} ${rest}.`;
+  });
   const longestUs = stops.reduce((most, one) => Math.max(most, lengthOf(one, toUs)), 0);
   if (stopped.length <= MAX_NAMED) return stopped;
   const length = stops.some(isUnseen) ? '' : `, for ${durationOf(longestUs)} at most`;
   return [`${countNodes(stops)} ${verb} ${timesOf(stops.length)}${length}.`];
 }
 
+/** Returns true if the stops of all nodes begin at nearly the same times. Each list has the stops of one node. */
+function areTogether([first = [], ...others]: readonly (readonly Stop[])[], toUs: number): boolean {
+  const isNear = (one: Stop, other: Stop | undefined): boolean =>
+    other !== undefined && Math.abs(one.start.atUs - other.start.atUs) <= lengthOf(one, toUs) * MAX_SHIFT;
+  return others.every((stops) => stops.every((stop, place) => isNear(stop, first[place])));
+}
+
 /** Undefined if the page reached all running nodes all the time. */
-export function tellContact({ stops, after }: Chronicle, excerpt: Excerpt): string | undefined {
+export function tellContact({ stops, absences, after }: Chronicle, excerpt: Excerpt): string | undefined {
+  const away = absences.length === 0 ? undefined : `The page was away ${tellStretches(absences, excerpt.toUs)}.`;
   const losses = stops.filter(isLostContact);
-  if (losses.length === 0) return undefined;
+  if (losses.length === 0) return away;
   const absent = losses.filter(({ isInitial }) => isInitial).map(({ node }) => node);
   const later = losses.filter(({ isInitial }) => !isInitial);
   const sentences = [
@@ -75,6 +87,7 @@ export function tellContact({ stops, after }: Chronicle, excerpt: Excerpt): stri
       after.hasHearing !== true &&
       'The page can take several seconds to notice a silence, so it may have begun earlier.',
     'An unreachable node may have kept running, and the page itself may have been offline.',
+    away ?? false,
   ];
   return sentences.filter((sentence) => sentence !== false).join(' ');
 }

@@ -6,6 +6,7 @@ import type { Row } from '../../../core/timeline/export/excerpt.ts';
 import type { TimedAction } from '../../../core/run/action.ts';
 import { listHealable } from '../../../core/run/links.ts';
 import { regainsContact } from '../../../core/run/world.ts';
+import { findAbsencePart } from '../../../core/timeline/view/absence.ts';
 import { isOutOfSight } from '../../../core/timeline/view/contact.ts';
 import { workingLeader } from '../../../core/timeline/view/membership.ts';
 import { tally } from '../../../core/timeline/view/quorum.ts';
@@ -75,7 +76,7 @@ export class ActionReader {
     }
   }
 
-  #seeAction({ index, event: { atUs }, after }: Row, action: FactOf<'action'>['action'], before: View): void {
+  #seeAction({ index, event: { atUs, event }, after }: Row, action: FactOf<'action'>['action'], before: View): void {
     const isContact = regainsContact(action, before.world);
     const sent = 'messageId' in action ? before.messages.get(action.messageId) : undefined;
     const message = sent?.delivery === 'sent' && sent.dueUs >= atUs ? sent.message : undefined;
@@ -83,7 +84,8 @@ export class ActionReader {
     if (this.#momentStart === undefined || this.#last?.atUs !== atUs) this.#momentStart = before;
     const harm = findHarm(this.#momentStart, before, after);
     const heal = action.type === 'heal' && { healed: listHealable(before.world, action.links, atUs) };
-    this.#note({ type: 'action', action, isContact, message, harm, ...heal });
+    const away = findAbsencePart(event, before.absence) && ({ isPageAway: true } as const);
+    this.#note({ type: 'action', action, isContact, message, harm, ...heal, ...away });
     const last = this.#last;
     this.#last = { atUs, action, index };
     if (last?.atUs !== atUs) this.#started.clear();

@@ -37,6 +37,8 @@ export type ActionFact =
       readonly action: Exclude<Action, { readonly type: 'request' }>;
       /** Nobody revived the node: the page hears it again. */
       readonly isContact: boolean;
+      /** It is a part of the page's absence: the loss of a node, or its return. */
+      readonly isPageAway?: true;
       /** The message that the action changed. */
       readonly message: AnyMessage | undefined;
       /** The links of a heal that were cut, clogged or flapping. */

@@ -1,3 +1,5 @@
+import { ABSENCE_MEANING } from '../../../core/timeline/describe/describe-action.ts';
+import { isAway } from '../../../core/timeline/view/absence.ts';
 import { isPipelining } from '../../../core/raft/config.ts';
 import { accountOf, isStandstill, type Problem } from '../../cluster-state/account.ts';
 import { findLeaders } from '../../cluster-state/leaders.ts';
@@ -62,6 +64,7 @@ export function captionOf(narrated: Narrated, unreadIndex = Infinity): CaptionTe
   if (move !== undefined) return tellMove(move, now);
   const step = tellStep(narrated);
   if (step !== undefined) return step;
+  if (isAway(view.absence)) return { text: 'The page was away, so this time is a blind spot.', why: [ABSENCE_MEANING] };
   if (presentConfiguration(view).voters.length === 0 && problem?.type !== 'offline') {
     const lost = 'No running node knows the members, because its disk is new.';
     return { text: hasLostMembers(view) ? lost : 'The nodes start, and read their disks.', why: [] };

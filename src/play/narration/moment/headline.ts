@@ -1,3 +1,4 @@
+import { isAway } from '../../../core/timeline/view/absence.ts';
 import { neededIn, type Tally } from '../../../core/base/tally.ts';
 import { countOf, listed, pluralize } from '../../../core/base/text.ts';
 import type { Detail } from '../names/story-terms.ts';
@@ -62,6 +63,10 @@ function describeState(narrated: Narrated): HeadlineText {
   if (presentConfiguration(view).voters.length === 0 && problem?.type !== 'offline') {
     return say(hasLostMembers(view) ? 'No members' : 'Starting');
   }
+  if (problem?.type === 'offline' && clock.real?.hosted?.hasOtherVersion === true) {
+    return say('No news from the cluster', 'It runs another version. Reload this page.');
+  }
+  if (isAway(view.absence)) return say('The page was away', 'It recorded nothing in this time.');
   if (isReconnecting(narrated, problem)) return say('Reconnecting', 'This page tries each node again.');
   const name = namesIn(clock.real?.hosted, (clock.real ?? clock.file)?.deviceNames);
   const unheard = findUnheardLeader(narrated);

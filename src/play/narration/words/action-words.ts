@@ -11,7 +11,7 @@ import type { ViewContext } from '../../cluster-state/view-context.ts';
 import { listHoldersOfCuts, listUnhealedNodes } from '../../cluster-state/unhealed-nodes.ts';
 import { ignoresDiskOf } from '../../cluster-state/unknown-disk.ts';
 import { isRecent } from '../../cluster-state/unseen.ts';
-import { CONTACT_MEANING, explainAction } from '../../../core/timeline/describe/describe-action.ts';
+import { ABSENCE_MEANING, CONTACT_MEANING, explainAction } from '../../../core/timeline/describe/describe-action.ts';
 import { describe } from '../../../core/timeline/describe/describe.ts';
 import { listedLinks, shownDelay } from '../../../core/timeline/describe/words.ts';
 import { type Action, isShutdown } from '../../../core/run/action.ts';
@@ -40,12 +40,14 @@ export const actionWords: Wordings<ActionFact['type']> = {
     category: 'progress',
     rank: 4,
     short: (fact, now) => now.leader && tellAction(fact, now, now.leader.id),
-    long({ action, harm }, source) {
+    long({ action, harm, isPageAway }, source) {
+      if (isPageAway === true) return undefined;
       if (action.type !== 'crash') return harm && tellHarm(harm, source);
       if (action.isUnreachable !== true) return action.reason;
       return `The page did not hear ${nameNode(source, action.node)}.`;
     },
-    together(facts, last, source) {
+    together(all, last, source) {
+      const facts = all.filter(({ isPageAway }) => isPageAway !== true);
       const harm = facts.find((fact) => fact.harm?.reach === 'stopped')?.harm ?? last.harm;
       if (harm !== undefined) return tellHarm(harm, source);
       const silent = facts.flatMap(({ action }) =>
@@ -134,6 +136,9 @@ function tellAction(fact: FactOf<'action'>, now: Now, leader: NodeId): Line | un
   const { action, isContact } = fact;
   const { view, name, hosted } = now;
   if ('node' in action && view.world.machines[action.node] === undefined) return undefined;
+  if (fact.isPageAway === true) {
+    return { text: 'The page was away, and hears the cluster again.', why: [ABSENCE_MEANING] };
+  }
   if (action.type === 'crash' && action.isUnreachable === true) {
     const text = isRecent(now, view.nodes[action.node]?.silence?.answer, leader)
       ? `This page cannot reach ${name(action.node)}, but it still answers the leader.`

@@ -11,6 +11,7 @@ import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks
 import type { Playground } from '../../state/store.ts';
 import { Button } from '../../widgets/button.tsx';
 import { capitalize, countOf, secondsOf } from '../../../core/base/text.ts';
+import type { ActionMark } from '../../../core/timeline/view/outline.ts';
 import { joinParts } from '../../views/diagram/marks.ts';
 import './changes.css';
 
@@ -106,8 +107,10 @@ function Done({ before, after }: { readonly before: View; readonly after: View }
   const done = joinParts(
     timeline.outline.actions.filter(({ index }) => index >= before.eventCount && index < after.eventCount),
   );
-  const observed = done.filter(({ action, isContact }) => action.type === 'crash' || isContact === true);
-  const own = done.filter(({ action, isContact }) => action.type !== 'crash' && isContact !== true);
+  const observed = done.filter(
+    ({ action, isContact, isPageAway }) => action.type === 'crash' || (isContact ?? isPageAway) === true,
+  );
+  const own = done.filter((mark) => !observed.includes(mark));
   const more = own.length - MAX_LISTED;
   const names = own
     .slice(-MAX_LISTED)
@@ -117,15 +120,17 @@ function Done({ before, after }: { readonly before: View; readonly after: View }
   return (
     <>
       {own.length > 0 && <p>{`You: ${more > 0 ? `${countOf(more)} actions, then ` : ''}${names.join(', then ')}.`}</p>}
-      {observed.slice(-MAX_LISTED).map(({ index, action, isContact }) => (
-        <p key={index}>
-          {isContact === true && 'node' in action
-            ? `${action.node} answers again.`
-            : `${capitalize(describeActionOnScreen(action, isReal))}.`}
-        </p>
+      {observed.slice(-MAX_LISTED).map((mark) => (
+        <p key={mark.index}>{tellObserved(mark, isReal)}</p>
       ))}
     </>
   );
+}
+
+function tellObserved({ action, isContact, isPageAway }: ActionMark, isReal: boolean): string {
+  if (isPageAway === true) return 'The page was away.';
+  if (isContact === true && 'node' in action) return `${action.node} answers again.`;
+  return `${capitalize(describeActionOnScreen(action, isReal))}.`;
 }
 
 /** The last action at or before the moment shown. Undefined if there is none. */

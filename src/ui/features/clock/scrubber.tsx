@@ -34,6 +34,7 @@ export function Scrubber() {
     selectCursor,
   );
   const done = usePlayground(({ liveTimeline }) => liveTimeline.outline.actions);
+  const absences = usePlayground(({ liveTimeline }) => liveTimeline.outline.absences);
   /** The share of the run at which a pointer holds the knob. */
   const [held, setHeld] = useState<number>();
   const goTo = (share: number, isDragged: boolean): void => {
@@ -83,9 +84,18 @@ export function Scrubber() {
         setHeld(undefined);
       }}
     >
-      {joinParts(done.slice(-MAX_MARKS)).map(({ index, atUs }) => (
-        <i key={index} style={{ left: `${Math.min(100, (100 * atUs) / endUs)}%` }} />
+      {absences.slice(-MAX_MARKS).map(({ fromUs, toUs }) => (
+        <b
+          key={fromUs}
+          title="The page was away"
+          style={{ left: `${(100 * fromUs) / endUs}%`, width: `${(100 * (Math.min(toUs, endUs) - fromUs)) / endUs}%` }}
+        />
       ))}
+      {joinParts(done.slice(-MAX_MARKS))
+        .filter(({ isPageAway }) => isPageAway !== true)
+        .map(({ index, atUs }) => (
+          <i key={index} style={{ left: `${Math.min(100, (100 * atUs) / endUs)}%` }} />
+        ))}
     </div>
   );
 }

@@ -8,6 +8,7 @@ import { durationOf, listed, pluralize, secondsOf, splitFew } from '../../../cor
 /** `n3 is a candidate in term 4, from 1.143 s for 190 ms`. */
 function describeSpan(node: string, span: NodeSpan, outline: Outline): string {
   const { role, term, status, fromUs, toUs } = span;
+  if (span.isAwaited === true) return `The page was away, from ${secondsOf(fromUs)} s`;
   const state = status === 'up' ? `${role === 'leader' ? 'the' : 'a'} ${role} in term ${term}` : nameStatus(span);
   if (!outline.isOwnTime(fromUs)) return `${node} is ${state} (reported late)`;
   const lasts = toUs === Infinity || !outline.isOwnTime(toUs) ? '' : ` for ${durationOf(toUs - fromUs)}`;

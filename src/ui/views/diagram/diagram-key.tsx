@@ -9,6 +9,7 @@ export const keyMarks = [
   { name: 'crash', meaning: 'A node stops, or becomes unreachable', path: 'M10 3l8 8M18 3l-8 8' },
   { name: 'paused', meaning: 'A paused node', path: 'M0 7H28' },
   { name: 'split', meaning: 'A split network, with its borders', path: 'M0 7H28' },
+  { name: 'away', meaning: 'The page was away', path: 'M0 0H28V14H0z' },
   { name: 'outage', meaning: 'No write could commit', path: 'M0 7H28' },
   { name: 'rate', meaning: 'Commits over time', path: 'M0 14V6H12V12H18V4H28V14z' },
   { name: 'message', meaning: 'A message', path: 'M6 1L22 13' },

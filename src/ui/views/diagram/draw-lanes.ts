@@ -62,6 +62,22 @@ export function drawPartitions(pen: Pen): void {
   context.globalAlpha = 1;
 }
 
+/** One grey band over all lanes while the page was away. */
+export function drawAbsences(pen: Pen): void {
+  const { context, lanes, palette, tables } = pen;
+  const [first, last] = [lanes.nodes[0], lanes.nodes.at(-1)];
+  if (first === undefined || last === undefined) return;
+  const [top, bottom] = [Math.round(first.y - first.height / 2), Math.round(last.y + last.height / 2)];
+  context.fillStyle = palette.inkSoft;
+  for (const [, fromX, toX] of visibleSpans(pen, tables.whole.outline.absences)) {
+    pen.drawn?.add('away');
+    context.globalAlpha = 0.12;
+    context.fillRect(fromX, top, Math.max(2, toX - fromX), bottom - top);
+    context.globalAlpha = 1;
+    writeWithin(pen, ['The page was away'], fromX + 8, toX - 8, (top + bottom) / 2);
+  }
+}
+
 /** The thickness of a leader's bar. */
 export function thicknessOf({ height }: { readonly height: number }): number {
   return height >= 13
@@ -241,7 +257,7 @@ export function drawStops(pen: Pen): void {
     const arm = Math.max(2.5, Math.min(4, lane.height / 3));
     let lastX = -Infinity;
     for (const [span, fromX, toX, before] of visibleSpans(pen, tables.whole.outline.nodes.get(lane.actor) ?? [])) {
-      if (span.status === 'up') continue;
+      if (span.status === 'up' || span.isAwaited === true) continue;
       if (!tables.isSummary && lane.height >= 14) {
         const isMeasured = [span.fromUs, span.toUs].every((atUs) => tables.whole.outline.isOwnTime(atUs));
         const lasts =

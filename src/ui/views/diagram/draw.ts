@@ -4,7 +4,15 @@ import { drawActions, drawLabels, drawOutages, drawViolations } from './draw-act
 import { drawAxis, formatMoment } from './draw-axis.ts';
 import { drawCommitRate, drawMarks } from './draw-commits.ts';
 import { drawFound, drawSteps, drawTrace } from './draw-events.ts';
-import { drawLeaders, drawNodes, drawPartitions, drawStops, MIN_NAMED_LANE_PX, nameLeaders } from './draw-lanes.ts';
+import {
+  drawAbsences,
+  drawLeaders,
+  drawNodes,
+  drawPartitions,
+  drawStops,
+  MIN_NAMED_LANE_PX,
+  nameLeaders,
+} from './draw-lanes.ts';
 import { drawMessages, fillDots } from './draw-messages.ts';
 import { drawNumbered, type NumberedSteps } from './draw-numbered.ts';
 import { drawRequests } from './draw-requests.ts';
@@ -42,6 +50,7 @@ export function drawDiagram(pen: Pen, { shownUs, trace, found, numbered }: Diagr
   context.rect(lanes.left - 1, 0, (pen.window.follows ? lanes.width : lanes.right) - lanes.left + 1, lanes.height);
   context.clip();
   drawPartitions(pen);
+  drawAbsences(pen);
   drawCommitRate(pen);
   if (numbered === undefined) {
     drawOutages(pen);

@@ -19,10 +19,11 @@ type JoinedMark = ActionMark & { readonly whole?: Whole };
 export type Mark = ViolationMark | JoinedMark | WriteMark;
 
 /** In the order in which a label names them. */
-const kinds = ['violation', 'action', 'crash', 'lost contact', 'reconnection', 'write'] as const;
+const kinds = ['violation', 'action', 'crash', 'lost contact', 'reconnection', 'absence', 'write'] as const;
 
 export function kindOfMark(mark: Mark): (typeof kinds)[number] {
   if (!('action' in mark)) return 'description' in mark ? 'violation' : 'write';
+  if (mark.isPageAway === true) return 'absence';
   if (mark.action.type === 'crash') return mark.action.isUnreachable === true ? 'lost contact' : 'crash';
   return mark.isContact === true ? 'reconnection' : 'action';
 }
@@ -94,13 +95,18 @@ export function nameLabel(marks: readonly Mark[]): readonly { readonly name: str
 }
 
 function nameActions(marks: readonly Mark[]): string | undefined {
-  return nameAsOne(marks.filter((mark) => 'action' in mark).filter(({ isContact }) => isContact !== true));
+  return nameAsOne(
+    marks
+      .filter((mark) => 'action' in mark)
+      .filter(({ isContact, isPageAway }) => isContact !== true && isPageAway !== true),
+  );
 }
 
 /** The short name on a label. */
 export function nameMark(mark: Mark): string {
   if (!('action' in mark)) return 'text' in mark ? mark.text : 'Violation';
   const { action, whole } = mark;
+  if (mark.isPageAway === true) return 'Page away';
   if (whole !== undefined) return labelWhole(whole);
   if (action.type === 'split' && action.groups.flat().length > 0) return nameSplit(action.groups, mark.nodes);
   if (action.type === 'heartbeat') return `Heartbeat ${action.node}`;
@@ -134,9 +140,11 @@ export function describeMarkedAction({
   atUs,
   before,
   isContact,
+  isPageAway,
   command,
   whole,
-}: Pick<JoinedMark, 'action' | 'atUs' | 'before' | 'isContact' | 'command' | 'whole'>): string {
+}: Pick<JoinedMark, 'action' | 'atUs' | 'before' | 'isContact' | 'isPageAway' | 'command' | 'whole'>): string {
+  if (isPageAway === true) return 'The page was away';
   if (whole !== undefined) return capitalize(describeWhole(whole));
   if (command?.slowMotion !== undefined) return `Slow motion ${command.slowMotion}`;
   if (command?.isNewAddress && 'node' in action) return `New address for ${action.node}`;

@@ -59,6 +59,7 @@ export type KeyMark =
   | 'crash'
   | 'paused'
   | 'split'
+  | 'away'
   | 'outage'
   | 'rate'
   | 'message'

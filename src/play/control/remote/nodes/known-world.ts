@@ -4,6 +4,7 @@ import { type Action, type DirectedLink, isProcessAction } from '../../../../cor
 import type { ActionEvent, OpenReason, TimelineEvent } from '../../../../core/timeline/events/event.ts';
 import type { RunConfig } from '../../../../core/run/run.ts';
 import { linkKey, linksOfKeys, notLate } from '../../../../core/run/links.ts';
+import { type Absence, followAbsence } from '../../../../core/timeline/view/absence.ts';
 import type { View } from '../../../../core/timeline/view/view.ts';
 import { validateAction } from '../../../../core/run-input/validate-action.ts';
 import { changeWorld, initialWorld, regainsContact, withoutMachine, type World } from '../../../../core/run/world.ts';
@@ -25,6 +26,7 @@ export class KnownWorld {
   /** Called after a node has stopped or become unreachable. */
   onStop: () => void = () => undefined;
   #world: World | undefined;
+  #absence: Absence | undefined;
   readonly #initialState = new InitialState();
   /** The tag of each node's change of address, until the node returns. */
   readonly #moves = new Map<NodeId, CommandTag>();
@@ -54,18 +56,35 @@ export class KnownWorld {
   }
 
   /** Goes on after a stored recording. The page has lost all nodes at its end, and finds them again as it does after a sleep. */
-  resume({ world, atUs, hasHearing }: View): void {
+  resume({ world, atUs, hasHearing, absence }: View): void {
+    this.#absence = absence;
     this.#world = world;
     this.#initialState.end();
     this.hearing.resume(hasHearing === true, world.nodes, this.nowUs());
     for (const key of Object.keys(world.linkQualities)) this.#doubtedLinks.add(key);
     const running = world.nodes.filter((node) => world.machines[node]?.status !== 'down');
     const actions: Action[] = running.map((node) => {
-      const reason = `This page has continued a stored timeline, which has no later events of ${node}.`;
+      const reason = `This page was away, so it has no events of ${node}.`;
       return { type: 'crash', node, reason, isUnreachable: true };
     });
     if (world.load !== undefined) actions.unshift({ type: 'set-load' });
-    for (const action of actions) this.#apply({ type: 'action', action }, atUs + 1);
+    // Without a running node, no report would tell when the page was back.
+    const mark = running.length > 0 && ({ isPageAway: true } as const);
+    for (const action of actions) this.#apply({ type: 'action', action, ...mark }, atUs + 1);
+  }
+
+  /** Call when a page that was away has had the time to try each node. Its absence explains no further silence. */
+  giveUpAwaited(): void {
+    for (const node of this.#absence?.awaited ?? []) {
+      if (this.#world?.machines[node]?.isUnreachable !== true) continue;
+      const reason = `${node} cannot be reached by this page since its return.`;
+      this.record({ type: 'crash', node, reason, isUnreachable: true });
+    }
+  }
+
+  #pass(stream: string, events: readonly TimelineEvent[]): void {
+    this.#absence = events.reduce(followAbsence, this.#absence);
+    this.#options.onEvents(stream, events);
   }
 
   /** Call when a node has reported all faults of its links. Those of a stored recording may have ended meanwhile. */
@@ -107,7 +126,7 @@ export class KnownWorld {
     if (this.#world === undefined) return;
     this.#followHearing(event.action, atUs);
     this.#world = changeWorld(this.#world, event.action, atUs);
-    this.#options.onEvents('cluster', [{ atUs, actor: 'cluster', event }]);
+    this.#pass('cluster', [{ atUs, actor: 'cluster', event }]);
   }
 
   /** A machine announces the new address of its node, and then restarts the node there. A paused node restarts when it is resumed. */
@@ -159,7 +178,7 @@ export class KnownWorld {
   addEvents(stream: string, events: readonly TimelineEvent[]): void {
     this.#initialState.noteReport(stream, this.#world?.nodes ?? []);
     this.hearing.begin(stream, events, () => this.#listRunning());
-    this.#options.onEvents(stream, events);
+    this.#pass(stream, events);
     this.hearing.noteEvents(stream, events);
   }
 

@@ -39,7 +39,11 @@ export class PageContact {
     this.watch = new AwayWatch(() => options.nowUs() / 1_000);
     this.#currentMs = this.watch.check();
     this.watch.subscribe((countedMs) => this.#handleWake(countedMs));
-    if (options.past !== undefined) this.#handleWake((known.nowUs() - options.past.view.atUs) / 1_000);
+    if (options.past === undefined) return;
+    this.#handleWake((known.nowUs() - options.past.view.atUs) / 1_000);
+    setTimeout(() => {
+      if (!connections.isClosed) known.giveUpAwaited();
+    }, RECONNECT_US / 1_000);
   }
 
   /** True while the page renews its connections after a sleep or a stall. */

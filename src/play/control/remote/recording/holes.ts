@@ -4,6 +4,7 @@ import { nodeIds } from '../../../../core/run/world.ts';
 import type { IndexedEvent } from '../../../../core/timeline/archive/heartbeat-filter.ts';
 import { targetOf } from '../../../../core/timeline/events/event-merge.ts';
 import type { EventBody, TimelineEvent } from '../../../../core/timeline/events/event.ts';
+import { type Absence, followAbsence, isAwaited } from '../../../../core/timeline/view/absence.ts';
 import type { PartRange, RecordingHead } from './recording-format.ts';
 
 export const HAS_HOLE =
@@ -72,14 +73,20 @@ export function markHoles(
   const known = new Set(nodeIds(config.nodes));
   const unseen = new Set<NodeId>();
   const unreachable = new Set<NodeId>();
-  const add = (atUs: number, actor: string, event: EventBody): void => void events.push({ atUs, actor, event });
+  let absence: Absence | undefined;
+  const push = (timed: TimelineEvent): void => {
+    events.push(timed);
+    absence = followAbsence(absence, timed);
+  };
+  const add = (atUs: number, actor: string, event: EventBody): void => push({ atUs, actor, event });
   const markHole = (atUs: number, nextPlace: number): void => {
     for (const node of listUnannounced(indexed, nextPlace, holes, known)) {
       add(atUs, 'cluster', { type: 'action', action: { type: 'start-node', node }, isInitial: true });
       known.add(node);
     }
     for (const node of known) {
-      if (!unreachable.has(node) && (nextPlace === 0 || !hasHearing)) {
+      // The page's return can lie in the hole, so its absence explains nothing from here on.
+      if (!unreachable.has(node) && (nextPlace === 0 || !hasHearing || isAwaited(absence, node))) {
         const reason = `The browser has lost stored events of ${node}.`;
         add(atUs, 'cluster', { type: 'action', action: { type: 'crash', node, reason, isUnreachable: true } });
         unreachable.add(node);
@@ -102,7 +109,7 @@ export function markHoles(
       }
       unseen.delete(node);
     }
-    if (type !== 'stream-changed' || !unseen.has(actor)) events.push(timed);
+    if (type !== 'stream-changed' || !unseen.has(actor)) push(timed);
     if (holes.has(index)) markHole(atUs, place + 1);
   }
   return events;

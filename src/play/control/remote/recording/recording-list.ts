@@ -1,3 +1,4 @@
+import { formatStartDate } from '../../../../core/timeline/export/start-date.ts';
 import { realInvariantNames } from '../../../../core/check/invariants/real-invariant-checker.ts';
 import type { ClusterControl } from '../../cluster-control.ts';
 import { ClusterError } from '../../cluster-error.ts';
@@ -71,7 +72,7 @@ export class RecordingList {
     const trace = {
       format: 'the recording of a real cluster',
       origin: 'real',
-      startMs: head.originUs / 1_000,
+      startedAt: formatStartDate(head.originUs),
       seed: 0,
       config,
       names: {},

@@ -5,6 +5,7 @@ import { RemoteCluster } from '../../../../../src/play/control/remote/remote-clu
 import { exportShown, type Shown, shownOf } from '../../../../support/reopened.ts';
 import { FakeCluster } from '../oracle/fake-cluster.ts';
 import { EPOCH_US } from '../oracle/fake-node.ts';
+import type { Trouble } from '../oracle/situation.ts';
 import { TrueRun } from '../oracle/true-run.ts';
 import { MemoryRecordings } from './memory-recordings.ts';
 
@@ -35,10 +36,10 @@ interface Lesson {
 }
 
 /** A cluster of three that plays these steps, and a browser. Its nodes throw if a page sends them anything by itself. */
-export function startLesson(play: (run: TrueRun) => void = () => undefined): Lesson {
+export function startLesson(play: (run: TrueRun) => void = () => undefined, troubles: readonly Trouble[] = []): Lesson {
   const run = new TrueRun(1, { nodes: 3 });
   play(run);
-  const cluster = new FakeCluster({ run, faults: 'commands', troubles: [] });
+  const cluster = new FakeCluster({ run, faults: 'commands', troubles });
   const browser = new MemoryRecordings();
   const frames = new Set<(nowMs: number) => void>();
   const pass = async (milliseconds: number, stepMs = 100): Promise<void> => {
@@ -71,8 +72,11 @@ export function startLesson(play: (run: TrueRun) => void = () => undefined): Les
       nowUs: () => EPOCH_US + clockUs + cluster.nowMs * 1_000,
       clientName: 'page',
     });
-    attaching.catch(() => undefined);
+    const attempt = { hasEnded: false };
+    void Promise.allSettled([attaching]).then(() => (attempt.hasEnded = true));
     await pass(300, 5);
+    // The page waits a while for a node that it cannot reach.
+    if (troubles.length > 0) while (!attempt.hasEnded) await pass(100);
     const page = await attaching;
     onTestFinished(() => page.dispose());
     const notices: Extract<ClusterUpdate, { type: 'notice' }>[] = [];
