@@ -3,12 +3,12 @@ import { describeRegions } from '../../core/timeline/describe/describe-regions.t
 import { shownDelay } from '../../core/timeline/describe/words.ts';
 import type { RunConfig } from '../../core/run/run.ts';
 import type { Excerpt } from '../../core/timeline/export/excerpt.ts';
-import { nameDate } from '../../core/timeline/export/start-date.ts';
 import { type Chronicle, readChronicle } from '../narration/episodes/chronicle.ts';
 import { reportMoment } from '../narration/names/report-names.ts';
 import { type Summary, summarize } from '../narration/episodes/summary-words.ts';
 import { findWriteFates } from '../narration/episodes/write-fates.ts';
 import { createMoveList, type MoveList } from './move-list.ts';
+import { nameDate } from './report-date.ts';
 import { type ReportExcerpt, tellEpisodes, type ToldEpisode } from './report-episodes.ts';
 
 /** A timeline as a story. The HTML page and the Markdown file only lay it out. */

@@ -3,7 +3,6 @@ import type { TimelineEvent } from '../../timeline/events/event.ts';
 import { eventSchema } from '../../timeline/events/event-schema.ts';
 import { anyText } from '../../timeline/events/message-schema.ts';
 import { TIMELINE_VERSION, type TimelineHeader } from '../../timeline/export/ndjson.ts';
-import { START_DATE_PATTERN } from '../../timeline/export/start-date.ts';
 import { type Origin, origins } from '../../timeline/events/origin.ts';
 import { noTermHues } from '../../timeline/view/term-hues.ts';
 import { timelineConfigSchema, describeSchemaError, moment, seed } from '../../run/run-schema.ts';
@@ -85,10 +84,7 @@ function isCutOff(json: string): boolean {
 const hue = v.picklist(noTermHues.unused);
 
 const NO_DATE = 'must be a date and time, such as "2027-01-08T09:30:00+01:00"';
-const startDate = v.pipe(
-  v.string(NO_DATE),
-  v.check((text) => START_DATE_PATTERN.test(text) && !Number.isNaN(Date.parse(text)), NO_DATE),
-);
+const startDate = v.pipe(v.string(NO_DATE), v.isoTimestamp(NO_DATE));
 
 const failureSchema = v.object(
   {

@@ -30,7 +30,7 @@ export interface Trace {
   readonly remark?: string;
   /** Set if the events end with a failure of the exam. */
   readonly examFailure?: RecordedFailure;
-  /** When the timeline of a real cluster began; see `start-date.ts`. */
+  /** When the timeline of a real cluster began, as in its header. */
   readonly startedAt?: string;
   /** The name of each node's device, in a cluster of `whitewater host`. */
   readonly deviceNames?: Readonly<Record<string, string>>;

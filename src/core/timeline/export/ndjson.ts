@@ -36,7 +36,7 @@ export interface TimelineHeader {
   readonly remark?: string;
   /** Set if the timeline ends with a failure of the exam. `remark` then says the same in words. */
   readonly examFailure?: RecordedFailure;
-  /** The date and time of the moment 0 in a real cluster; see `start-date.ts`. */
+  /** The date and time of the moment 0 in a real cluster, with the offset of its page from UTC. */
   readonly startedAt?: string;
   /** The name of each node's device, in a cluster of `whitewater host`. */
   readonly deviceNames?: Readonly<Record<string, string>>;

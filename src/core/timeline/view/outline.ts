@@ -359,8 +359,9 @@ export class Outline {
     if (this.#actions.length > MAX_OUTLINE_SPANS) this.#actions = this.#actions.slice(MAX_OUTLINE_SPANS / 2);
     this.#changeWorld(changeWorld(this.#world, action, atUs), atUs);
     // An awaited node that the page tries in vain keeps its status.
-    if (action.type === 'crash' && this.#spans.get(action.node)?.at(-1)?.isAwaited === true)
+    if (action.type === 'crash' && this.#spans.get(action.node)?.at(-1)?.isAwaited === true) {
       this.#change(action.node, atUs, {});
+    }
   }
 
   #move(action: Action, atUs: number, index: number): void {
@@ -405,7 +406,7 @@ export class Outline {
     const { role, term, status } = { ...before, ...change };
     const isOpen = last?.toUs === Infinity;
     const isUnreachable = (change.status === undefined ? last : change)?.isUnreachable;
-    const awaited = (isUnreachable && isAwaited(this.#absence, node)) || undefined;
+    const awaited = isAwaited(this.#absence, node) ? isUnreachable : undefined;
     const hasSameStatus = last?.status === status && last.isUnreachable === isUnreachable && last.isAwaited === awaited;
     if (isOpen && last.role === role && last.term === term && hasSameStatus) return;
     const led = isOpen && last.role === 'leader';

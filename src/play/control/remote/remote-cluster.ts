@@ -1,4 +1,3 @@
-import { formatStartDate } from '../../../core/timeline/export/start-date.ts';
 import { membersOf, type NodeId } from '../../../core/raft/types.ts';
 import type { Action } from '../../../core/run/action.ts';
 import { type ActorId, type TimelineEvent, withoutRecord } from '../../../core/timeline/events/event.ts';
@@ -21,6 +20,7 @@ import { RequestIds, type CommandPart, type Undoable, UndoStack } from '../run/a
 import type { FrameSource } from '../run/clock.ts';
 import { CLOSED, ClusterBase, requirePossible } from '../run/cluster-base.ts';
 import type { OpenSocket } from '../../../adapter/protocol/page-socket.ts';
+import { formatStartDate } from '../start-date.ts';
 import { CANNOT_BE_REPLACED, RemoteActionDispatcher, unsupportedReason } from './remote-actions.ts';
 import { NOT_BY_HAND } from '../../../core/run-input/not-by-hand.ts';
 import { listed } from '../../../core/base/text.ts';

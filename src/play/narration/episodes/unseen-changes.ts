@@ -18,8 +18,9 @@ export function isAbsence({ start, end }: Stretch, { absences }: Chronicle): boo
  */
 export function hasUnseenChange({ start, end }: Stretch, { stops, absences, after }: Chronicle): boolean {
   const isUnheard = (atUs: number): boolean => {
-    if (absences.some((one) => one.start.atUs <= atUs && atUs <= (one.end?.atUs ?? Infinity) + LEARNING_US))
+    if (absences.some((one) => one.start.atUs <= atUs && atUs <= (one.end?.atUs ?? Infinity) + LEARNING_US)) {
       return true;
+    }
     const covering = stops.filter((one) => one.start.atUs <= atUs && atUs <= (one.end?.atUs ?? Infinity) + LEARNING_US);
     return (
       covering.some((one) => one.state === 'unreachable' && !one.isInitial && one.start.atUs < atUs) &&

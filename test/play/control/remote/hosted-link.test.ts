@@ -23,8 +23,8 @@ vi.mock('../../../../src/adapter/protocol/hosted/machine-mesh.ts', () => ({
       mesh.change = (step) => {
         for (const connection of this.connections.filter(({ id }) => id === step.slice(1))) {
           connection.state = step.startsWith('+') ? stateOf(connection.id) : undefined;
-          if (connection.state === undefined)
-            options.onLost(step.startsWith('~') ? 'version' : 'unreachable', connection.address);
+          const loss = step.startsWith('~') ? 'version' : 'unreachable';
+          if (connection.state === undefined) options.onLost(loss, connection.address);
           else options.onState(connection.state);
         }
       };

@@ -1,8 +1,8 @@
-import { formatStartDate } from '../../../../core/timeline/export/start-date.ts';
 import { realInvariantNames } from '../../../../core/check/invariants/real-invariant-checker.ts';
 import type { ClusterControl } from '../../cluster-control.ts';
 import { ClusterError } from '../../cluster-error.ts';
 import { RecordedCluster } from '../../files/recorded-cluster.ts';
+import { formatStartDate } from '../../start-date.ts';
 import { findExpiryMs } from './expiry.ts';
 import { HAS_HOLE } from './holes.ts';
 import { RECORDING_VERSION, type StoredHead } from './recording-format.ts';

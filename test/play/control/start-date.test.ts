@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import { readTimeline } from '../../../src/core/check/traces/timeline-reader.ts';
 import { defaultRunConfig } from '../../../src/core/run/run.ts';
-import { formatStartDate, nameDate } from '../../../src/core/timeline/export/start-date.ts';
+import { formatStartDate } from '../../../src/play/control/start-date.ts';
+import { nameDate } from '../../../src/play/reports/report-date.ts';
 
 it('a start keeps its moment in the time zone of this machine', () => {
   expect(Date.parse(formatStartDate(1_799_400_600_123_456))).toBe(1_799_400_600_123);
@@ -28,7 +29,7 @@ it.each(['yesterday', '2027-13-08T09:30:00Z', '2027-01-08T09:30:00', 5])(
       startedAt,
     };
     expect(readTimeline(`${JSON.stringify(header)}\n`)).toEqual({
-      error: expect.stringMatching(/startedAt.*date and time/),
+      error: expect.stringMatching(/startedAt.*date and time/) as string,
     });
   },
 );
