@@ -69,12 +69,13 @@ export function drawAbsences(pen: Pen): void {
   if (first === undefined || last === undefined) return;
   const [top, bottom] = [Math.round(first.y - first.height / 2), Math.round(last.y + last.height / 2)];
   context.fillStyle = palette.inkSoft;
-  for (const [, fromX, toX] of visibleSpans(pen, tables.whole.outline.absences)) {
+  for (const [{ fromUs }, fromX, toX] of visibleSpans(pen, tables.whole.outline.absences)) {
     pen.drawn?.add('away');
     context.globalAlpha = 0.12;
     context.fillRect(fromX, top, Math.max(2, toX - fromX), bottom - top);
     context.globalAlpha = 1;
-    writeWithin(pen, ['The page was away'], fromX + 8, toX - 8, (top + bottom) / 2);
+    // Its start has a label.
+    if (fromUs < pen.window.fromUs) writeWithin(pen, ['The page was away'], fromX + 8, toX - 8, (top + bottom) / 2);
   }
 }
 
