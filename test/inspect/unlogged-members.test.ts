@@ -3,6 +3,7 @@ import { gunzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { readTrace } from '../../src/core/check/traces/read-content.ts';
 import { nodesOf } from '../../src/core/timeline/view/selectors.ts';
+import { outagesIn } from '../../src/core/timeline/view/view.ts';
 import { Timeline } from '../../src/core/timeline/timeline.ts';
 import { memoryFile } from '../../src/inspect/model/evidence.ts';
 import { explain } from '../../src/inspect/report/explain.ts';
@@ -27,12 +28,14 @@ function draw(lines: readonly string[]) {
   const { view } = timeline;
   const roles = nodesOf(view).map((node) => roleText(node, view.world.machines[node.id]));
   const lost = read.trace.events.filter(({ event }) => event.type === 'message-sent' && event.delivery === 'lost');
-  return { lost, hasPicture: group?.hasPicture, roles, leadership: view.leadership.state };
+  const outages = outagesIn(view, view.atUs).filter(({ fromUs }) => fromUs > 0);
+  return { lost, outages, hasPicture: group?.hasPicture, roles, leadership: view.leadership.state };
 }
 
 it('a leader of which the log has only heard is drawn as the leader, and the third member as unknown', () => {
   expect(draw(log)).toEqual({
     lost: [],
+    outages: [],
     hasPicture: true,
     roles: ['leader of term 4', 'role unknown', 'follower in term 4'],
     leadership: 'leader',

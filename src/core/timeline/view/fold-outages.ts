@@ -187,7 +187,9 @@ function addChange(draft: Draft, timed: TimelineEvent, term: number): void {
   if ((leaderChanges.at(-1)?.term ?? 0) > term) return;
   const { pending: waiting, failed } = draft.traffic;
   const unfinished = hasCommitted(draft) ? undefined : leaderChanges.at(-1);
-  const start = unfinished ?? findOutageStart(draft, timed);
+  // Members of unknown role hide the wait for the first leader, which is no outage.
+  const isFirst = leaderChanges.length === 0 && Object.values(draft.nodes).some((node) => 'isRoleUnknown' in node);
+  const start = unfinished ?? (isFirst ? { lostUs: 0, leaderlessUs: 0 } : findOutageStart(draft, timed));
   const { lostUs, leaderlessUs } = start;
   const electedUs = timed.atUs;
   // If the earlier leader never accepted writes, the state has counted on.

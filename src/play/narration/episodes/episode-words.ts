@@ -11,6 +11,7 @@ import { MAX_NAMED_REQUESTS } from './request-counts.ts';
 import { nameCount } from './request-titles.ts';
 import { nameNode, nameRequest, stopsWrites } from '../names/report-names.ts';
 import { type Fact, type FactOf, listFacts } from '../facts/fact.ts';
+import { tellUnknownRoles } from '../moment/unknown-roles.ts';
 import { wordingOf } from '../words/fact-words.ts';
 import { listActions } from './action-list-titles.ts';
 import { labelEpisode } from './episode-labels.ts';
@@ -183,6 +184,7 @@ function tellBlindSpot(
   { actions, before, after, fromUs, hasBlindSpot }: Episode,
   context: EpisodeContext,
 ): string | undefined {
+  if (context.provenance.origin === 'program') return tellUnknownRoles(after);
   if (isAway(after.absence)) return actions[0]?.absence ? undefined : 'The page was away.';
   // The wait for a majority's reports after an absence is no second blind spot.
   const isReturning = actions[0]?.absence !== undefined || before.absence !== undefined;

@@ -26,6 +26,9 @@ export function laterOutages({ outages, after }: Chronicle): readonly Outage[] {
 export function tellOutages(chronicle: Chronicle, excerpt: Excerpt): string {
   const { toUs, knowsRoles } = excerpt;
   if (!knowsRoles) return 'Unknown, because the file does not say which nodes led.';
+  if (excerpt.provenance.origin === 'program' && chronicle.blindSpots.length > 0) {
+    return 'Unknown, because the file lacks the state of some members.';
+  }
   const first = chronicle.outages.find(({ isFirstWait }) => isFirstWait === true);
   if (first !== undefined && first.end === undefined) {
     const what = stopsWrites(excerpt)
