@@ -42,7 +42,7 @@ export function drawMarkers(
   const size = MARKER_SIZE + DIGIT_WIDTH * Math.max(0, String(all.at(-1)?.number ?? 0).length - 2);
   const isCrowded = all.length * size > width;
   const episodes = isCrowded ? chooseEpisodes(all, Math.floor(width / (size + CROWDED_GAP)), scale) : all;
-  const labelled = chooseLabelled(episodes, isCrowded ? 0 : width - episodes.length * size);
+  const labelled = chooseLabelled(episodes, isCrowded ? 0 : width - episodes.length * size, scale);
   const sizes = episodes.map((episode) => size + (labelled.has(episode) ? measureLabel(episode) : 0));
   const wanted = episodes.map(({ fromUs }) => (scale(fromUs) * width) / 100);
   const places = spread(wanted, sizes, width + MARKER_SIZE / 2);
@@ -63,11 +63,16 @@ function measureLabel({ label }: ToldEpisode): number {
   return 12 + estimateWidth(label, 'sans', LABEL_FONT_PX);
 }
 
-/** It stops at the first label that does not fit, so that no short one takes the place of a fault's. */
-function chooseLabelled(episodes: readonly ToldEpisode[], room: number): ReadonlySet<ToldEpisode> {
-  let left = room;
-  const byRank = [...episodes].sort((one, other) => other.rank - one.rank);
-  return new Set(byRank.filter((episode) => (left -= measureLabel(episode)) >= 0));
+function chooseLabelled(
+  episodes: readonly ToldEpisode[],
+  room: number,
+  scale: (atUs: number) => number,
+): ReadonlySet<ToldEpisode> {
+  for (let count = episodes.length; count > 0; count -= 1) {
+    const chosen = chooseEpisodes(episodes, count, scale);
+    if (chosen.reduce((sum, episode) => sum + measureLabel(episode), 0) <= room) return new Set(chosen);
+  }
+  return new Set();
 }
 
 /** Moves places to the right until each has its size, and back to the left where they would end beyond the limit. */

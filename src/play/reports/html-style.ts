@@ -1,6 +1,9 @@
 import { tableStyle } from '../../core/timeline/export/html-style.ts';
 
-/** The style of the tables of events, and on top of it that of the summary, the diagram and the episodes. */
+/**
+ * The style of the tables of events, and on top of it that of the summary, the diagram and the episodes. Late episodes are laid out
+ * only when they come into view, because hundreds of tables of logs take many seconds.
+ */
 export const reportStyle = `${tableStyle}
 body { max-width: 1048px; padding: 20px 24px 40px; font-size: 16px; line-height: 24px; }
 header > div { display: flex; flex-wrap: wrap; align-items: center; justify-content: space-between; gap: 4px 16px; min-height: 34px; color: var(--ink-soft); font-size: 14px; }
@@ -40,10 +43,11 @@ figcaption em.away { height: 12px; opacity: 0.2; }
 figcaption em.outage { height: 12px; background: var(--broken); opacity: 0.2; }
 figcaption em.stop { width: auto; height: auto; background: none; color: var(--broken); font-size: 16px; font-style: normal; font-weight: 600; }
 article { display: grid; grid-template-columns: minmax(0, 1fr) auto; grid-template-rows: auto auto 1fr; gap: 0 32px; padding: 16px 0; border-top: 1px solid var(--line); }
+article:nth-of-type(n + 21):not(:has([open])) { content-visibility: auto; contain-intrinsic-size: auto 400px; margin-right: -4px; padding-right: 4px; }
 article > :is(h2, p), summary { padding-left: 40px; overflow-wrap: anywhere; }
-h2 { position: relative; grid-area: 1 / 1; margin: 0 0 4px; font-size: 18px; line-height: 26px; }
+h2 { grid-area: 1 / 1; margin: 0 0 4px; font-size: 18px; line-height: 26px; }
 h2 small { margin-left: 6px; font-size: 14px; }
-h2 .number { position: absolute; left: 0; min-width: 26px; padding-inline: 3px; border-radius: 13px; background: var(--ink); color: var(--paper); font-size: 14px; text-align: center; }
+h2 .number { display: inline-block; vertical-align: top; min-width: 26px; margin: 0 8px 0 -40px; padding-inline: 3px; border-radius: 13px; background: var(--ink); color: var(--paper); font-size: 14px; text-align: center; }
 article > p { grid-area: 2 / 1; margin: 0 0 4px; }
 details { grid-area: 3 / 1; font-size: 14px; line-height: 20px; }
 details[open] { grid-area: 4 / 1 / auto / -1; }

@@ -49,7 +49,7 @@ export function* tellEpisodes(chronicle: Chronicle, excerpt: ReportExcerpt): Gen
   const episodes: ToldEpisode[] = [];
   for (const [place, { episode, share }] of all.entries()) {
     if (place < excess && episode.violations.length === 0) continue;
-    const words = tellEpisode(episode, context);
+    const words = tellEpisode(share === undefined ? episode : applyFilter(episode, excerpt), context);
     episodes.push({ ...episode, ...share, ...words, number: firstNumber + place, rank: rankOf(episode) });
     yield '';
   }
@@ -100,6 +100,12 @@ function addEarlier(earlier: readonly Episode[], own: readonly Episode[], excerp
     { episode: { ...last, violations }, share },
     ...own.slice(rest.length).map((episode) => ({ episode })),
   ];
+}
+
+/** _Timeline_ names the writes of other clients. A report only counts them if its filter can hide their events. */
+function applyFilter(episode: Episode, { filter: { actors, kinds, key } }: Excerpt): Episode {
+  if ((actors ?? kinds ?? key) === undefined) return episode;
+  return { ...episode, otherWrites: { ...episode.otherWrites, first: [] } };
 }
 
 function rankOf({ violations, actions, outages, connections, firstIndex }: Episode): number {

@@ -315,3 +315,17 @@ it('a node that starts just before the page learns of it does not stretch the ep
   page.add('cluster', { type: 'action', action: { type: 'start-node', node: 'n4' } });
   expect(page.createReport().episodes[1]?.time).toBe('1.00 s');
 });
+
+it('a filtered report only counts those of an episode whose events were dropped', () => {
+  const { timeline, nowUs } = new Recording().attach().wait(9).write(set('secret', '1'));
+  const live = new LiveEpisodes(timeline, provenance);
+  live.advance(() => true);
+  const tellLast = (filter: ExportFilter): string => {
+    const excerpt = excerptOf(timeline, { fromUs: nowUs + 1 }, { seed: 0, provenance, untilUs: nowUs + 1 });
+    const dropped = { filter, dropped: timeline.length, missingUntilUs: nowUs, kept: live.keep() };
+    const last = finish(createReport({ ...excerpt, ...dropped })).episodes.at(-1);
+    return [last?.title, last?.label, last?.sentences].join();
+  };
+  expect(tellLast({})).toMatch(/^secret=1 is committed/);
+  expect(tellLast({ kinds: ['fault'] })).toMatch(/^(?!.*secret).*write/);
+});

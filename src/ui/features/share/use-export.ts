@@ -86,7 +86,7 @@ export function useExport(
       const withOwnTimes = await finish(restoreOwnTimes(whole));
       const run = isReport && hasRun(status) ? await readRunAtOpening({ control, clock: status }) : undefined;
       const kept =
-        isReport && status.real !== undefined && whole.dropped > 0
+        isReport && provenanceOf(status).origin === 'real' && whole.dropped > 0
           ? await finish(keepEpisodes(timeline, status))
           : undefined;
       if (!isWanted || withOwnTimes === undefined) return;
