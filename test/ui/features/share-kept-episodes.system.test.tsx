@@ -33,7 +33,7 @@ it('the report of a real cluster has an episode of Timeline whose events are gon
   await screen.click(await screen.until(() => findButton('Markdown')));
   const createAddress = vi.spyOn(URL, 'createObjectURL').mockReturnValue('#file');
   onTestFinished(() => createAddress.mockRestore());
-  await screen.click(await screen.until(() => findButton('Save report')));
+  await screen.click(await screen.until(() => findButton('Save timeline')));
   const file = (await screen.until(() => createAddress.mock.calls[0]?.[0])) as Blob;
   expect(await file.text()).toMatch(/do not cover that time[^]*## 2\. n1 is killed/);
 });
