@@ -11,7 +11,7 @@ import { MAX_NAMED_REQUESTS } from './request-counts.ts';
 import { nameCount } from './request-titles.ts';
 import { nameNode, nameRequest, stopsWrites } from '../names/report-names.ts';
 import { type Fact, type FactOf, listFacts } from '../facts/fact.ts';
-import { tellUnknownRoles } from '../moment/unknown-roles.ts';
+import { tellUnknownRoles } from '../names/unknown-roles.ts';
 import { wordingOf } from '../words/fact-words.ts';
 import { listActions } from './action-list-titles.ts';
 import { labelEpisode } from './episode-labels.ts';

@@ -19,7 +19,7 @@ import { tallyVotes } from './node-status.ts';
 import { nameProblem } from './problem-words.ts';
 import { tellTask } from './task-words.ts';
 import { findUnheardLeader } from './unheard-leader.ts';
-import { tellUnknownRoles } from './unknown-roles.ts';
+import { tellUnknownRoles } from '../names/unknown-roles.ts';
 import { nameViolation } from './violation-words.ts';
 import { countWord } from '../names/node-names.ts';
 import { isConnectionLost, isSilentLeader } from '../../../core/timeline/view/outside-faults.ts';

@@ -11,7 +11,7 @@ import { NO_CAMPAIGN } from '../words/action-effects.ts';
 import { explainRefusals } from '../words/election-words.ts';
 import { cite } from '../words/rules.ts';
 import type { Line, Now } from '../words/wording.ts';
-import { tellUnknownRoles } from './unknown-roles.ts';
+import { tellUnknownRoles } from '../names/unknown-roles.ts';
 import { isSilentLeader } from '../../../core/timeline/view/outside-faults.ts';
 
 /** The caption while no leader has a majority, and no election has news. */

@@ -1,6 +1,6 @@
 import { nodesOf } from '../../../core/timeline/view/selectors.ts';
 import type { View } from '../../../core/timeline/view/view.ts';
-import { nameNodes } from '../names/node-names.ts';
+import { nameNodes } from './node-names.ts';
 
 /** Undefined unless the opened file lacks the role of a member at this moment. */
 export function tellUnknownRoles(view: View): string | undefined {
