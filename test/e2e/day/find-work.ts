@@ -50,11 +50,13 @@ export async function findAllWork(person: Person): Promise<void> {
   // The list can come late, and its order changes when an entry is opened. So entries are opened again until the time is over.
   const { tab } = person;
   const endMs = Date.now() + WAIT_MS / 3;
+  // An entry that leaves the list before each click would be tried without end.
+  const lastMs = Date.now() + 3 * WAIT_MS;
   const opened = new Set<string>();
   while (missing.length > 0) {
     const entries = await tab.listEntries();
     const next = entries.find(({ name }) => !opened.has(name));
-    if (next !== undefined) {
+    if (next !== undefined && Date.now() < lastMs) {
       opened.add(next.name);
       if (await next.open()) await search(tab);
       else opened.delete(next.name);

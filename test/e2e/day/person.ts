@@ -30,6 +30,8 @@ export interface Site {
   check(person: Person): Promise<void>;
   /** Returns the next step that must happen before the day can end. */
   findClosingStep?(person: Person): Step | undefined;
+  /** Ends the day, and throws unless its report tells what has happened. */
+  review?(person: Person): Promise<void>;
   prepareTab?(tab: Tab): Promise<void>;
   stepClocks?(seconds: number): void;
   /** For the message of a failure. */

@@ -40,6 +40,13 @@ export async function playDay(site: Site, seed: number, stepCount: number): Prom
     for (let step = site.findClosingStep?.(person); step !== undefined; step = site.findClosingStep?.(person)) {
       await play(step);
     }
+    if (site.review !== undefined) {
+      await play({
+        name: 'write from two pages, and read the report',
+        kind: 'opens',
+        perform: async () => site.review?.(person),
+      });
+    }
     steps.push({ name: 'look for all work', kind: 'looks', perform: findAllWork });
     await findAllWork(person);
     expect(person.errors).toEqual([]);

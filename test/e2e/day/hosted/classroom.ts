@@ -14,6 +14,8 @@ const spaceOf = (device: Device): string => `n${devices.indexOf(device) + 1}`;
 
 /** The devices of a lesson. Each has a network namespace without a route outside, and each machine has a clock of its own. */
 export class Classroom {
+  /** The nodes that were stopped, in order. */
+  readonly faults: NodeId[] = [];
   readonly #room = new Room();
   readonly #network = new NetworkNamespaces(devices.map(spaceOf));
   readonly #clocks = new FakeClocks('wall');
@@ -103,11 +105,13 @@ export class Classroom {
   }
 
   async interrupt(machine: MachineName): Promise<void> {
+    this.faults.push(this.nodeOf(machine));
     this.#room.commands.get(machine)?.child.kill('SIGINT');
     await this.#waitUntilIdle(machine);
   }
 
   killNode(machine: MachineName): void {
+    this.faults.push(this.nodeOf(machine));
     this.#network.signal(spaceOf(machine), 'SIGKILL', this.#room.commands.get(machine)?.child.pid);
   }
 

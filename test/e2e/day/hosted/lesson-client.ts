@@ -49,10 +49,14 @@ export class LessonClient {
   /** The acknowledged keys that a linearizable read of that node's store lacks. Undefined if the read fails. */
   async findLost(machine: MachineName): Promise<readonly string[] | undefined> {
     const expected = [...this.acknowledged];
+    const keys = await this.readKeys(machine);
+    return keys && [...new Set(expected).difference(new Set(keys))];
+  }
+
+  /** Undefined if the linearizable read fails. */
+  async readKeys(machine: MachineName): Promise<readonly string[] | undefined> {
     const body = await this.#get(machine, '/kv?limit=10000');
-    if (body === undefined) return undefined;
-    const stored = new Set((JSON.parse(body) as { keys: string[] }).keys);
-    return expected.filter((key) => !stored.has(key));
+    return body === undefined ? undefined : (JSON.parse(body) as { keys: string[] }).keys;
   }
 
   /** For a new cluster. */

@@ -1,13 +1,15 @@
 // A lesson with `host`, `join` and `leave` in network namespaces. Machines stop, sleep and change their address, and clocks jump, while
-// a client writes. After each step the page must agree with the nodes, and every acknowledged write must be there.
+// a client writes. After each step the page must agree with the nodes, and every acknowledged write must be there. At the end,
+// the report must tell the lesson.
 import type { Page } from 'playwright-core';
 import { expect, onTestFinished, vi } from 'vitest';
 import type { Random } from '../../../../src/core/raft/random.ts';
+import type { TimelineEvent } from '../../../../src/core/timeline/events/event.ts';
 import { HttpProcess } from '../../../adapter/server/process/http-process.ts';
 import { bundleProcess } from '../../../adapter/server/process/process-bundle.ts';
-import { WAIT_MS } from '../../../support/eventually.ts';
+import { eventually, WAIT_MS } from '../../../support/eventually.ts';
 import { closeBrowser } from '../../support/browser.ts';
-import { waitForAllParts } from '../../support/playground.ts';
+import { saveExport, waitForAllParts } from '../../support/playground.ts';
 import { prefixBrowser } from '../../support/prefixed-browser.ts';
 import { findAllWork } from '../find-work.ts';
 import type { Choice, Person, Site, Step } from '../person.ts';
@@ -17,7 +19,8 @@ import { Classroom } from './classroom.ts';
 import { compareNodes, comparePage, type Truth } from './differences.ts';
 import { lookAtPage } from './drawn-state.ts';
 import { LessonClient } from './lesson-client.ts';
-import { closeInvitations, killAndRevive, reopen, write } from './page-steps.ts';
+import { closeInvitations, killAndRevive, reopen, showCluster, write } from './page-steps.ts';
+import { checkReport } from './review.ts';
 import { drawRoomSteps, type RoomStep } from './room-steps.ts';
 import {
   firstState,
@@ -27,6 +30,7 @@ import {
   listHaving,
   listInReach,
   listMembers,
+  type MachineName,
   machines,
   type RoomState,
 } from './room-state.ts';
@@ -102,8 +106,8 @@ export class Lesson implements Site {
     const canAct = tab.sight.type === 'real' && !tab.isOutdated && tab.origin === new URL(this.address).origin;
     return [
       [12, this.findClosingStep()],
-      [22, canAct && machine && write(`x=${work.nextValue}`)],
-      [3, canAct && machine && this.#changing(killAndRevive(this.#room.nodeOf(machine)))],
+      [22, canAct && machine && write(`x${work.nextValue}=1`)],
+      [3, canAct && machine && this.#killAndRevive(machine)],
     ];
   }
 
@@ -132,6 +136,51 @@ export class Lesson implements Site {
       await checkPage(tab.page, readTruth, this.#hasChanged ? AGREEING_LOOKS : 1);
     }
     this.#hasChanged = false;
+  }
+
+  /** The tab in front records, while it writes, and a second page writes and kills a node. */
+  async review(person: Person): Promise<void> {
+    const [room, client] = [this.#room, this.#client];
+    if (!person.isServed) await reopen(person);
+    await showCluster(person);
+    const { tab } = person;
+    await person.openTab();
+    person.tab.sight = { type: 'real' };
+    await showCluster(person);
+    const reached = listInReach(this.#state).filter((one) => this.#state.conditions[one] === 'up');
+    const nodes = await client.readNodes(reached);
+    // A failover would take seconds.
+    const { machine = HOST } = nodes.find(({ role }) => role !== 'leader') ?? nodes[0] ?? {};
+    await write('second=1').perform(person);
+    await this.#killAndRevive(machine).perform(person);
+    await person.bringToFront(tab);
+    client.stop();
+    await write('first=1').perform(person);
+    await eventually('the last write is answered', () =>
+      tab.page.evaluate(async () => {
+        const last = (await whitewater.events()).findLast(({ event }) => event.type.startsWith('request-'));
+        return last?.event.type === 'request-ended' || undefined;
+      }),
+    );
+    const [, ...lines] = (await saveExport(tab.page, 'ndjson')).trim().split('\n');
+    const events = lines.map((line) => JSON.parse(line) as TimelineEvent);
+    // A last write of the client can still be under way.
+    await vi.waitFor(async () => {
+      const markdown = await saveExport(tab.page, 'markdown');
+      const keys = (await client.readKeys(machine)) ?? expect.fail(`${machine} answers no read.`);
+      checkReport(markdown, events, { keys, faults: room.faults });
+    }, patience);
+    this.#hasChanged = false;
+  }
+
+  #killAndRevive(machine: MachineName): Step {
+    const node = this.#room.nodeOf(machine);
+    const step = killAndRevive(node);
+    const perform = (person: Person): Promise<unknown> => {
+      this.#room.faults.push(node);
+      return step.perform(person);
+    };
+    return this.#changing({ ...step, perform });
   }
 
   #changing(step: Step): Step {

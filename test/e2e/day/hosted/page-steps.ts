@@ -57,7 +57,7 @@ export async function reopen(person: Person): Promise<void> {
 }
 
 /** Shows the real cluster in the tab in front. */
-async function showCluster(person: Person): Promise<void> {
+export async function showCluster(person: Person): Promise<void> {
   if (person.tab.sight.type === 'away' || person.tab.isOutdated) await reopen(person);
   await person.tab.returnToCluster();
 }
