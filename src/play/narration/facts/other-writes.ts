@@ -5,8 +5,8 @@ import { type EventBody, timeOf } from '../../../core/timeline/events/event.ts';
 import type { Row } from '../../../core/timeline/export/excerpt.ts';
 import { termAt, type View } from '../../../core/timeline/view/view.ts';
 import type { Noted } from './fact.ts';
-import { findMissedWrites } from './missed-writes.ts';
 import { OwnCommands } from './own-commands.ts';
+import { findUnseenWrites } from './unseen-writes.ts';
 
 /** A write of another client, at the first event that applied it. */
 export interface OtherWrite extends Noted {
@@ -125,11 +125,13 @@ export class OtherWriteReader {
     const { before } = row;
     const node = row.after.nodes[row.event.actor];
     if (node === undefined) return undefined;
-    const { writes, isLowerBound } = findMissedWrites(node, after, upTo, before);
+    const { writes, isLowerBound } = findUnseenWrites(node, after, upTo, before);
     this.hasSeenCommands ||= writes.length > 0;
     const { length: all } = writes.filter(
       ({ index, command }) => !this.#isOld({ index, term: termAt(node, index) ?? 0 }) && !this.#own.claim(command),
     );
+    // A count of none would claim to know the writes, also among the entries of etcd.
+    if (all === 0 && !isLowerBound) return undefined;
     return { all, isLowerBound, first: [], lastUs: all === 0 ? 0 : timeOf(row.event) };
   }
 }

@@ -1,9 +1,11 @@
-import type { KvCommand, Operation } from '../../../core/kv/command.ts';
+import { fits } from '../../../core/base/utf8.ts';
+import { type KvCommand, MAX_VALUE_BYTES, type Operation } from '../../../core/kv/command.ts';
+import { checkOperation } from '../../../core/kv/limits.ts';
 import { parseCommand } from '../../../core/kv/parse-command.ts';
 import { isKeyKnown } from '../../../core/timeline/view/known-keys.ts';
 import { entryAt, type NodeView, type View } from '../../../core/timeline/view/view.ts';
 
-export interface MissedWrites {
+interface UnseenWrites {
   /** The commands that have certainly changed the store, with the indexes of their entries. */
   readonly writes: readonly { readonly index: number; readonly command: KvCommand }[];
   /** The log lacks some of the entries, or the effect of one is unknown. */
@@ -19,7 +21,7 @@ type Known = { readonly value: string | undefined } | undefined;
  * A log has no results, so this repeats what the store does. A command that is earlier in the log too is a retry. A deletion and a
  * compare-and-set depend on the value of their key, which comes from an earlier entry, or from a store that the page had at `after`.
  */
-export function findMissedWrites(node: NodeView, after: number, upTo: number, before: View): MissedWrites {
+export function findUnseenWrites(node: NodeView, after: number, upTo: number, before: View): UnseenWrites {
   const firstIndex = node.base.index + 1;
   const lastSeen = Object.values(before.nodes).filter(({ lastApplied }) => lastApplied === after);
   let isLowerBound = firstIndex > after + 1;
@@ -53,13 +55,16 @@ export function findMissedWrites(node: NodeView, after: number, upTo: number, be
 }
 
 function findEffect(operation: Operation, known: Known): 'none' | { next: Known; isCertain: boolean } {
+  if (checkOperation(operation) !== undefined) return 'none';
   switch (operation.type) {
     case 'get':
       return 'none';
     case 'set':
       return { next: { value: operation.value }, isCertain: true };
-    case 'append':
-      return { next: known && { value: (known.value ?? '') + operation.value }, isCertain: true };
+    case 'append': {
+      const value = (known?.value ?? '') + operation.value;
+      return fits(value, MAX_VALUE_BYTES) ? { next: known && { value }, isCertain: true } : 'none';
+    }
     case 'delete':
       if (known !== undefined && known.value === undefined) return 'none';
       return { next: { value: undefined }, isCertain: known !== undefined };
