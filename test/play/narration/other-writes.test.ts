@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { KvCommand, Operation } from '../../../src/core/kv/command.ts';
+import { type KvCommand, MAX_VALUE_BYTES, type Operation } from '../../../src/core/kv/command.ts';
 import { KvStateMachine } from '../../../src/core/kv/state-machine.ts';
 import { configurationOf, type Entry, type NodeId } from '../../../src/core/raft/types.ts';
 import { defaultRunConfig } from '../../../src/core/run/run.ts';
@@ -8,6 +8,7 @@ import { excerptOf, type ExportFilter } from '../../../src/core/timeline/export/
 import { Timeline } from '../../../src/core/timeline/timeline.ts';
 import { LiveEpisodes } from '../../../src/play/narration/episodes/live-episodes.ts';
 import { captionOf } from '../../../src/play/narration/moment/caption.ts';
+import { exportTimeline } from '../../../src/play/reports/formats.ts';
 import { createReport, type Report } from '../../../src/play/reports/report.ts';
 import { narratedOf } from '../../support/narrated.ts';
 import { finish } from '../../support/reported.ts';
@@ -328,4 +329,27 @@ it('a filtered report only counts those of an episode whose events were dropped'
   };
   expect(tellLast({})).toMatch(/^secret=1 is committed/);
   expect(tellLast({ kinds: ['fault'] })).toMatch(/^(?!.*secret).*write/);
+});
+
+it('entries without our commands still leave other writes open after a blind spot', () => {
+  const page = new Recording().attach().wait(1);
+  page.answer(page.submit(set('x', '1')), page.commit('x=1')).loseContact();
+  page.commit('y=2');
+  expect(page.wait(5).attach().tellWrites()).toContain(UNSEEN);
+});
+
+it('a write that the store has refused in a blind spot is not counted', () => {
+  const page = new Recording().attach().wait(1);
+  page.loseContact();
+  page.write(set('', 'no key'), set('a', 'v'.repeat(MAX_VALUE_BYTES)), { type: 'append', key: 'a', value: 'v' });
+  expect(page.wait(5).attach().tellWrites()).toBe('1 write was committed.');
+});
+
+it.each(['html', 'markdown'] as const)('the logs of a report as %s name no write that its filter hides', (format) => {
+  const { timeline } = new Recording().attach().wait(1).write(set('secret', '1'));
+  const write = (filter: ExportFilter): string =>
+    Array.from(exportTimeline(timeline, { format, filter, seed: 0, provenance }), ({ text }) => text).join('');
+  expect(write({ actors: ['n2'] })).toContain('secret=1');
+  expect(write({ kinds: ['election'] })).not.toContain('secret');
+  expect(write({ actors: ['clients'] })).not.toContain('secret');
 });
