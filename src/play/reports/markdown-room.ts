@@ -25,7 +25,7 @@ const NOTE_LENGTH = 250;
 
 /**
  * Fits episodes into that many characters. The lists of events go first, then tables of logs, and then whole episodes. Those of a low
- * rank go before the others, and late ones before early ones. An episode with a violation keeps at least its heading.
+ * rank go before the others, and late ones before early ones. Episodes with a violation keep their headings while those fit.
  */
 export function fitEpisodes(episodes: readonly EpisodeText[], room: number): Fitted {
   const parts = episodes.map((episode) => ({ ...episode }));
@@ -48,6 +48,13 @@ export function fitEpisodes(episodes: readonly EpisodeText[], room: number): Fit
     excess -= part.story.length + (keepsHeading ? 0 : part.heading.length);
     Object.assign(part, { story: '', heading: keepsHeading ? part.heading : '' });
     lost[keepsHeading ? 'stories' : 'episodes'] += 1;
+  }
+  for (const part of inOrder) {
+    if (excess <= 0 || part.heading === '') continue;
+    excess -= part.heading.length;
+    part.heading = '';
+    lost.stories -= 1;
+    lost.episodes += 1;
   }
   const hasTables = parts.some(({ table }) => table !== '');
   const missing = [
