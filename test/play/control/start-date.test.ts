@@ -16,7 +16,7 @@ it.each([
   expect(nameDate(startedAt, atUs)).toBe(name);
 });
 
-it.each(['yesterday', '2027-13-08T09:30:00Z', '2027-01-08T09:30:00', 5])(
+it.each(['yesterday', '2027-13-08T09:30:00Z', '2027-01-08T09:30:00', '2027-01-08T09:30:00+01', 5])(
   'a file with the start %j is refused',
   (startedAt) => {
     const header = {

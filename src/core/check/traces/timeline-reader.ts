@@ -84,7 +84,9 @@ function isCutOff(json: string): boolean {
 const hue = v.picklist(noTermHues.unused);
 
 const NO_DATE = 'must be a date and time, such as "2027-01-08T09:30:00+01:00"';
-const startDate = v.pipe(v.string(NO_DATE), v.isoTimestamp(NO_DATE));
+/** ISO 8601 has further forms, which browsers cannot read. */
+const BROWSER_DATE = /T[\d:.]+(?:Z|[+-]\d\d:\d\d)$/;
+const startDate = v.pipe(v.string(NO_DATE), v.isoTimestamp(NO_DATE), v.regex(BROWSER_DATE, NO_DATE));
 
 const failureSchema = v.object(
   {
