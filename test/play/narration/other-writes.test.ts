@@ -353,3 +353,18 @@ it.each(['html', 'markdown'] as const)('the logs of a report as %s name no write
   expect(write({ kinds: ['election'] })).not.toContain('secret');
   expect(write({ actors: ['clients'] })).not.toContain('secret');
 });
+
+it('a title names reads and the writes of several clients in their order', () => {
+  const page = new Recording().attach().wait(1);
+  const send = (operation: Operation): Recording => page.answer(page.submit(operation)).wait(5);
+  send(set('a', '1')).write(set('b', '1')).wait(5);
+  send({ type: 'get', key: 'b' }).act('kill', 'n3').wait(5);
+  send(set('a', '2'));
+  send({ type: 'get', key: 'a' }).write(set('b', '2')).wait(5).act('revive', 'n3');
+  expect(page.listTitles()).toEqual([
+    'a=1 and b=1 are committed, and get b is answered',
+    'n3 is killed',
+    'a=2 is committed, and get a is answered; b=2 is committed',
+    'n3 returns',
+  ]);
+});

@@ -32,12 +32,39 @@ export function nameRequests(episode: Episode): readonly TimedClause[] {
   const own = { ...done, first: sortByLog(done.first, facts) };
   const isShared = otherWrites.all > 0 && done.reads === 0;
   const clauses = [
-    ...(isShared ? [] : name(own, done.reads > 0 ? 'answered' : 'committed')),
-    ...(otherWrites.all > 0 ? [nameCommitted(isShared ? own : noRequests.done, episode)] : []),
+    ...(nameTurns(episode) ?? [
+      ...(isShared ? [] : name(own, done.reads > 0 ? 'answered' : 'committed')),
+      ...(otherWrites.all > 0 ? [nameCommitted(isShared ? own : noRequests.done, episode)] : []),
+    ]),
     ...name(sent, 'sent'),
   ].sort((one, other) => one.atUs - other.atUs);
   const [first, second, ...rest] = clauses;
   return first === undefined || second === undefined ? clauses : [...linkClauses(first, ', and ', second), ...rest];
+}
+
+/**
+ * `x=1 and y=2 are committed` and `get y is answered`, for reads of the page among the writes of several clients. One clause for the
+ * page and one for the others would lose their order. Undefined unless all can be named.
+ */
+function nameTurns({ counts: { done }, otherWrites: others, facts }: Episode): readonly TimedClause[] | undefined {
+  const areNamed = done.first.length === done.all && others.first.length === others.all && !others.isLowerBound;
+  if (done.reads === 0 || others.all === 0 || !areNamed) return undefined;
+  const requests = [
+    ...done.first.map((one) => ({ ...one, atUs: one.end?.atUs ?? 0, entryIndex: findEntryIndex(one, facts) })),
+    ...others.first,
+  ].sort((one, other) => one.atUs - other.atUs);
+  const turns: { readonly isRead: boolean; readonly members: typeof requests }[] = [];
+  for (const request of requests) {
+    const isRead = request.operation.type === 'get';
+    const last = turns.at(-1);
+    if (last?.isRead === isRead) last.members.push(request);
+    else turns.push({ isRead, members: [request] });
+  }
+  return turns.map(({ isRead, members }) => {
+    const names = listRequests(isRead ? members : [...members].sort((one, other) => one.entryIndex - other.entryIndex));
+    const verb = `${members.length === 1 ? 'is' : 'are'} ${isRead ? 'answered' : 'committed'}`;
+    return { clause: namedClause(`${names} ${verb}`), atUs: members.at(-1)?.atUs ?? 0 };
+  });
 }
 
 /** `x=1 and y=2 are committed`, for the writes of other clients together with these of the page. */
