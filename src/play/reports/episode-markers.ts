@@ -7,6 +7,8 @@ const DIGIT_WIDTH = 7;
 const LABEL_FONT_PX = 14;
 /** Where not all numbers fit, this much room stays beside each, so that it stands near its moment. */
 const CROWDED_GAP = 12;
+/** Where not all labels fit, they move no number farther than this from its moment. */
+const MAX_SHIFT = 3 * MARKER_SIZE;
 
 /**
  * Chooses at most `count` episodes for an overview, and keeps their order. Higher ranks come first. Within a rank, the next is the one
@@ -42,10 +44,18 @@ export function drawMarkers(
   const size = MARKER_SIZE + DIGIT_WIDTH * Math.max(0, String(all.at(-1)?.number ?? 0).length - 2);
   const isCrowded = all.length * size > width;
   const episodes = isCrowded ? chooseEpisodes(all, Math.floor(width / (size + CROWDED_GAP)), scale) : all;
-  const labelled = chooseLabelled(episodes, isCrowded ? 0 : width - episodes.length * size, scale);
-  const sizes = episodes.map((episode) => size + (labelled.has(episode) ? measureLabel(episode) : 0));
   const wanted = episodes.map(({ fromUs }) => (scale(fromUs) * width) / 100);
-  const places = spread(wanted, sizes, width + MARKER_SIZE / 2);
+  const placeWith = (chosen: readonly ToldEpisode[]): readonly number[] => {
+    const sizes = episodes.map((episode) => size + (chosen.includes(episode) ? measureLabel(episode) : 0));
+    return spread(wanted, sizes, width + MARKER_SIZE / 2);
+  };
+  const shiftWith = (chosen: readonly ToldEpisode[]): number =>
+    Math.max(...placeWith(chosen).map((x, place) => Math.abs(x - (wanted[place] ?? 0))));
+  const fits = (chosen: readonly ToldEpisode[]): boolean =>
+    chosen.reduce((sum, episode) => sum + measureLabel(episode), episodes.length * size) <= width &&
+    (chosen.length === episodes.length || shiftWith(chosen) <= Math.max(MAX_SHIFT, shiftWith([])));
+  const labelled = isCrowded ? [] : chooseLabelled(episodes, fits, scale);
+  const places = placeWith(labelled);
   const [y, height, radius] = [MARKER_SIZE / 2, MARKER_SIZE + 12, size / 2 - 1];
   const lines: string[] = [];
   const discs = episodes.map((episode, place) => {
@@ -54,7 +64,7 @@ export function drawMarkers(
     lines.push(`<line class="pointer" x1="${x}" y1="${y + 10}" x2="${scale(fromUs)}%" y2="${height}"/>`);
     const text = `<text class="label" x="${x}" dx="${radius + 5}" y="${y}">${escapeHtml(label)}</text>`;
     const disc = `<ellipse cx="${x}" cy="${y}" rx="${radius}" ry="11"/><text class="number" x="${x}" y="${y}">${number}</text>`;
-    return `<g><title>${escapeHtml(title)}</title>${disc}${labelled.has(episode) ? text : ''}</g>`;
+    return `<g><title>${escapeHtml(title)}</title>${disc}${labelled.includes(episode) ? text : ''}</g>`;
   });
   return `<svg class="${name}" height="${height}" aria-hidden="true">${lines.join('')}${discs.join('')}</svg>`;
 }
@@ -63,16 +73,22 @@ function measureLabel({ label }: ToldEpisode): number {
   return 12 + estimateWidth(label, 'sans', LABEL_FONT_PX);
 }
 
+/** All episodes if their labels fit. Otherwise each that still fits, in the order of preference, and none of a lower rank than one without room. */
 function chooseLabelled(
   episodes: readonly ToldEpisode[],
-  room: number,
+  fits: (chosen: readonly ToldEpisode[]) => boolean,
   scale: (atUs: number) => number,
-): ReadonlySet<ToldEpisode> {
-  for (let count = episodes.length; count > 0; count -= 1) {
-    const chosen = chooseEpisodes(episodes, count, scale);
-    if (chosen.reduce((sum, episode) => sum + measureLabel(episode), 0) <= room) return new Set(chosen);
+): readonly ToldEpisode[] {
+  if (fits(episodes)) return episodes;
+  const preferred = new Set(episodes.flatMap((_, place) => chooseEpisodes(episodes, place + 1, scale)));
+  const chosen: ToldEpisode[] = [];
+  let lowestRank = -Infinity;
+  for (const episode of preferred) {
+    if (episode.rank < lowestRank) break;
+    if (fits([...chosen, episode])) chosen.push(episode);
+    else lowestRank = episode.rank;
   }
-  return new Set();
+  return chosen;
 }
 
 /** Moves places to the right until each has its size, and back to the left where they would end beyond the limit. */
