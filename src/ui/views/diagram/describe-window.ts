@@ -34,6 +34,8 @@ export function summarizeWindow(
   if (fromUs > endUs) return `No events after ${secondsOf(endUs)} s.`;
   const untilUs = Math.min(toUs, endUs);
   const leaders = outline.leaders.filter((span) => span.toUs > fromUs && span.fromUs <= untilUs);
+  // A time in which the page did not hear a leader divides its span.
+  const count = new Set(leaders.map(({ node, term }) => `${node} ${term}`)).size;
   const names = leaders.slice(0, MAX_NAMED).map(({ node, term, fromUs: sinceUs, toUs: lastUs }) => {
     const since = sinceUs > fromUs && outline.isOwnTime(sinceUs) ? ` from ${secondsOf(sinceUs)} s` : '';
     const until = lastUs < untilUs && outline.isOwnTime(lastUs) ? ` to ${secondsOf(lastUs)} s` : '';
@@ -44,7 +46,7 @@ export function summarizeWindow(
   const named = few.map((mark) => `${describeMarkedAction(mark)} at ${secondsOf(timeOf(mark))} s.`);
   return [
     `From ${secondsOf(fromUs)} s to ${secondsOf(untilUs)} s.`,
-    knowsRoles && (leaders.length === 0 ? 'No leader.' : `${pluralize(leaders.length, 'leader')}: ${listed(names)}.`),
+    knowsRoles && (leaders.length === 0 ? 'No leader.' : `${pluralize(count, 'leader')}: ${listed(names)}.`),
     ...named,
     rest > 0 && `${pluralize(rest, 'more action')}.`,
   ]

@@ -2,6 +2,7 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { markHoles } from '../../../../../src/play/control/remote/recording/holes.ts';
 import { fold, initialView } from '../../../../../src/core/timeline/view/fold.ts';
 import { isBroken, joinParts, nameMark } from '../../../../../src/ui/views/diagram/marks.ts';
+import { summarizeWindow } from '../../../../../src/ui/views/diagram/describe-window.ts';
 import { exportShown, openInPage } from '../../../../support/reopened.ts';
 import type { Trouble } from '../oracle/situation.ts';
 import type { TrueRun } from '../oracle/true-run.ts';
@@ -59,6 +60,8 @@ it('two reloads in a row are two episodes, and the file gives the same report wi
   const report = third.write('markdown');
   expect(listTitles(report).slice(1)).toEqual(['The page was away', 'The page was away']);
   expect(findLine(report, 'Contact')).toContain('The page was away twice');
+  const { outline, view } = third.timeline;
+  expect(summarizeWindow(outline, { fromUs: 0, toUs: view.atUs, follows: false }, view.atUs)).toContain(' 1 leader: ');
   const [date = 'no date'] = /\d{4}-\d\d-\d\d \d\d:\d\d:\d\d UTC/.exec(first.write('markdown')) ?? [];
   expect(report).toContain(date);
   const reopened = exportShown(await openInPage(third.write('ndjson')), 'markdown');
