@@ -1,4 +1,5 @@
 import type { AttachedCluster } from '../../play/control/cluster-switcher.ts';
+import { performAsOne } from './perform-as-one.ts';
 import { type ClockStatus, type ClockTask, isSimulated } from '../../play/control/clock-status.ts';
 import type { ClusterControl } from '../../play/control/cluster-control.ts';
 import type { ClusterUpdate, Preview } from '../../play/control/cluster-update.ts';
@@ -377,7 +378,7 @@ function createActions(
     change: gate.change,
     outOfSight: (work) => queue.during(work),
     whenShown: (work) => queue.take(work),
-    act(action) {
+    act(action, followUps = []) {
       const { cursor, clock, shownUs, view, playback: past } = store.getState();
       const isInFlight = action.type === 'change-message' && view.messages.get(action.messageId)?.dueUs !== Infinity;
       // The fate of a message that does not wait is decided when it is sent, so that branch begins earlier.
@@ -385,7 +386,11 @@ function createActions(
         branch({ index: cursor, atUs: shownUs, change: action });
         return;
       }
-      attempt(() => gate.change({ type: 'action', action }, (control) => perform(control, action)));
+      attempt(() =>
+        gate.change({ type: 'action', action }, (control) =>
+          followUps.length === 0 ? perform(control, action) : performAsOne(control, [action, ...followUps]),
+        ),
+      );
     },
     undo: () => attempt(gate.undo),
     undoAndTell: () =>

@@ -223,8 +223,8 @@ export interface PlaygroundActions {
    * branch starts first, and a real cluster offers to return to the present. Rejects as the work does.
    */
   readonly change: <Result>(command: Command, work: (control: ClusterControl) => Promise<Result>) => Promise<Result>;
-  /** A {@link change} with one action. */
-  readonly act: (action: Action) => void;
+  /** A {@link change} with one action. One _Undo_ takes it back together with its follow-ups. */
+  readonly act: (action: Action, followUps?: readonly Action[]) => void;
   /** Goes back to the moment before the last action. On a real cluster it performs the inverse action. */
   readonly undo: () => void;
   /** For the keys, because only the button names what it takes back. */

@@ -6,5 +6,6 @@ export const commandTagSchema = v.object({
   id: shortName,
   action: actionSchema,
   slowMotion: v.exactOptional(v.picklist(['on', 'off'])),
+  isUndo: v.exactOptional(v.literal(true)),
   isNewAddress: v.exactOptional(v.literal(true)),
 });

@@ -11,6 +11,8 @@ export interface CommandTag {
   readonly action: Action;
   /** Set if the command is the switch _Slow motion_. */
   readonly slowMotion?: 'on' | 'off';
+  /** Set if the action reverses an earlier one, for _Undo_. */
+  readonly isUndo?: true;
   /** Set if no person asked: a machine restarts its node, because its address has changed. */
   readonly isNewAddress?: true;
 }

@@ -25,6 +25,7 @@ import { foldOutages } from './fold-outages.ts';
 import { foldContact } from './contact.ts';
 import { continuesMove } from '../../run/waiting.ts';
 import { foldFormerSides } from './former-sides.ts';
+import { followIsolations } from './isolations.ts';
 import { foldOutsideFaults } from './outside-faults.ts';
 
 /**
@@ -122,7 +123,8 @@ function foldEvent(draft: Draft, { actor, event }: TimelineEvent): void {
   }
 }
 
-function foldAction(draft: Draft, { action, isInitial }: ActionEvent): void {
+function foldAction(draft: Draft, event: ActionEvent): void {
+  const { action, isInitial } = event;
   const before = draft.world;
   const after = changeWorld(before, action, draft.atUs);
   draft.world = after;
@@ -134,6 +136,7 @@ function foldAction(draft: Draft, { action, isInitial }: ActionEvent): void {
     const cuts = new Set([...after.cuts].filter((link) => !before.cuts.has(link)));
     if (cuts.size > 0) cutMessagesOn(draft, cuts);
     foldFormerSides(draft, before, isInitial === true);
+    draft.isolations = followIsolations(draft.isolations, event, before, after);
   }
   foldMessageAction(draft, action);
   foldMove(draft, action);

@@ -1,4 +1,5 @@
 import type { Absence } from './absence.ts';
+import type { Isolations } from './isolations.ts';
 import { isImmutable, type List, type Map as ImmutableMap, type OrderedMap } from 'immutable';
 import type { RequestOutcome } from '../../kv/client-message.ts';
 import type { Operation } from '../../kv/command.ts';
@@ -52,6 +53,8 @@ export interface View {
   readonly move?: { readonly number: number; readonly index: number; readonly atUs: number } | undefined;
   /** For a node that is alone: its side just before that, if the events tell it. */
   readonly formerSides?: Readonly<Record<NodeId, readonly NodeId[]>> | undefined;
+  /** Absent until a node is isolated, and after a split. */
+  readonly isolations?: Isolations | undefined;
   readonly termHues: TermHues;
   /** The last {@link MAX_LEADER_CHANGES}, oldest first. */
   readonly leaderChanges: readonly LeaderChange[];
@@ -329,6 +332,7 @@ export function openDraft(view: View): Draft {
     applied: view.applied,
     move: view.move,
     formerSides: view.formerSides,
+    isolations: view.isolations,
     owns: new Set(),
     unsettled: [],
   };
@@ -367,6 +371,7 @@ export function closeDraft(draft: Draft): View {
     ...(draft.applied && { applied: draft.applied }),
     ...(draft.move && { move: draft.move }),
     ...(draft.formerSides && { formerSides: draft.formerSides }),
+    ...(draft.isolations && { isolations: draft.isolations }),
     ...(draft.lacksNoOp && { lacksNoOp: true }),
     ...(draft.sabotages && { sabotages: draft.sabotages }),
   };

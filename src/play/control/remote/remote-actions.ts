@@ -94,8 +94,9 @@ export class RemoteActionDispatcher {
   async act(
     action: Exclude<Action, { readonly type: 'request' | 'set-load' }>,
     commandId: string = createNonce(),
+    isUndo = false,
   ): Promise<void> {
-    const command: CommandTag = { id: commandId, action };
+    const command: CommandTag = { id: commandId, action, ...(isUndo && { isUndo }) };
     if (isProcessAction(action) || action.type === 'start-node') return this.#controlProcess(action, command);
     switch (action.type) {
       case 'time-out-now':

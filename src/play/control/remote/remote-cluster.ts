@@ -358,7 +358,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     const inverse = inverseOf(world, action, atUs);
     if (action.type === 'request') this.#attached.clerk.submit(action.requestId, action.operation);
     else if (action.type === 'set-load') this.#setLoad(action);
-    else await dispatcher.act(action, this.#identifyCommand(part?.command ?? undone));
+    else await dispatcher.act(action, this.#identifyCommand(part?.command ?? undone), undone !== undefined);
     this.#requireOpen();
     if (action.type === 'change-membership' && inverse.length === 0 && undone === undefined) {
       this.undoStack = new UndoStack();

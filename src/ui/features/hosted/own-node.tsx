@@ -126,7 +126,7 @@ function FaultButtons({ id }: { readonly id: NodeId }) {
     const { view, clock } = store.getState();
     const item = itemOfKey(view, id, key, clock);
     if (item?.reason !== undefined) actions.notify('info', item.reason);
-    else if (item !== undefined) actions.act(item.action);
+    else if (item !== undefined) actions.act(item.action, item.followUps);
   };
   const buttons = listNodeButtons({ world }, id);
   return (

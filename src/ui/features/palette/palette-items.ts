@@ -375,11 +375,11 @@ const actionKeywords: Readonly<Partial<Record<ActionItem['action']['type'], read
   'set-elections': ['manual elections'],
 };
 
-function actionItem(group: string, label: string, { action, reason, risk }: ActionItem): PaletteItem {
+function actionItem(group: string, label: string, { action, followUps, reason, risk }: ActionItem): PaletteItem {
   return {
     label,
     group: risk ?? group,
-    run: ({ actions }) => actions.act(action),
+    run: ({ actions }) => actions.act(action, followUps),
     reason,
     keywords: actionKeywords[action.type],
   };

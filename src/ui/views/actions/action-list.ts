@@ -1,17 +1,8 @@
 import { NO_LEADER_TO_CHANGE, NO_LEADER_TO_TRANSFER } from '../../../play/control/cluster-error.ts';
-import { runningAmong } from '../../../play/cluster-state/network.ts';
 import type { MembershipChange } from '../../../core/raft/membership-change.ts';
 import type { NodeId } from '../../../core/raft/types.ts';
 import type { Action, Delay, DirectedLink, DiskDamage, DiskWrites, LinkQuality } from '../../../core/run/action.ts';
-import {
-  changedQuality,
-  isAlone,
-  linkKey,
-  linksBetween,
-  notLate,
-  sameQuality,
-  sidesOf,
-} from '../../../core/run/links.ts';
+import { changedQuality, isAlone, linkKey, linksBetween, notLate, sameQuality } from '../../../core/run/links.ts';
 import { describeForceRisk } from '../../../core/timeline/describe/describe-membership.ts';
 import { hasOtherDisk, membershipIn, presentConfiguration } from '../../../core/timeline/view/membership.ts';
 import { findMembershipRefusal } from '../../../core/run-input/membership-refusal.ts';
@@ -30,6 +21,7 @@ import {
   withLimits,
 } from './cluster-actions.ts';
 import { mustWaitToAdd } from './addition-queue.ts';
+import { reconnectItem } from './reconnect.ts';
 import { countOf } from '../../../core/base/text.ts';
 
 /** The actions on a node that have a key. Each is made by itself, because to check all actions of the menu takes long. */
@@ -101,31 +93,10 @@ function transferItem(view: View, node: NodeId): ActionItem {
 }
 
 function healItem(view: View, node: NodeId): ActionItem {
-  if (isAlone(view.world, node)) {
-    return actionItem(view, 'Reconnect', { type: 'heal', links: linksBetween(node, chooseSide(view, node)) }, 'H');
-  }
+  if (isAlone(view.world, node)) return reconnectItem(view, node);
   const item = actionItem(view, 'Heal cuts', { type: 'heal', links: linksBetween(node, othersOf(view, node)) }, 'H');
   // The general reason would name each link.
   return item.reason === undefined ? item : { ...item, reason: 'None of its links is cut.' };
-}
-
-/**
- * The side that a lone node rejoins: the one with most of the nodes of its former side. Among equal ones it is the one with the most
- * running nodes, then the leader's, and then the first.
- */
-function chooseSide(view: View, node: NodeId): readonly NodeId[] {
-  const leader = leaderOf(view);
-  const former = view.formerSides?.[node] ?? [];
-  const sides = sidesOf(view.world).filter((side) => !side.includes(node));
-  const nearest = keepHighest(sides, (side) => side.filter((id) => former.includes(id)).length);
-  const largest = keepHighest(nearest, (side) => runningAmong(view, side).length);
-  const chosen = largest.find((side) => side.some((id) => id === leader)) ?? largest[0] ?? [];
-  return view.world.nodes.filter((id) => chosen.includes(id));
-}
-
-function keepHighest<Item>(items: readonly Item[], scoreOf: (item: Item) => number): readonly Item[] {
-  const highest = Math.max(...items.map(scoreOf));
-  return items.filter((item) => scoreOf(item) === highest);
 }
 
 function linkSubmenu(view: View, node: NodeId): ActionSubmenu {

@@ -11,7 +11,7 @@ import { useMedia } from '../../widgets/use-media.ts';
 interface ActionMenuProps {
   readonly title?: string;
   readonly groups: ActionGroups;
-  readonly onChoose: (action: Action) => void;
+  readonly onChoose: (action: Action, followUps?: readonly Action[]) => void;
 }
 
 /** The content of a context menu: every action, and why some would change nothing. */
@@ -47,7 +47,7 @@ interface MenuItemProps {
   readonly item: ActionItem | (ActionSubmenu & { readonly reason: string | undefined });
   /** False if the reason stands above the item. */
   readonly showsReason?: boolean;
-  readonly onChoose: (action: Action) => void;
+  readonly onChoose: ActionMenuProps['onChoose'];
 }
 
 function MenuItem({ item, showsReason = true, onChoose }: MenuItemProps) {
@@ -60,7 +60,7 @@ function MenuItem({ item, showsReason = true, onChoose }: MenuItemProps) {
       disabled={reason !== undefined}
       data-present={isPresent ? '' : undefined}
       aria-description={showsReason ? undefined : reason}
-      onSelect={() => action && onChoose(action.action)}
+      onSelect={() => action && onChoose(action.action, action.followUps)}
     >
       <span className="menu-item-label">{label}</span>
       {action?.key !== undefined && <kbd aria-hidden="true">{action.key}</kbd>}

@@ -15,6 +15,8 @@ export interface ActionItem {
   readonly type: 'item';
   readonly label: string;
   readonly action: Action;
+  /** Further actions of the same step. */
+  readonly followUps?: readonly Action[];
   /** The key that performs the action while the node has the focus. */
   readonly key?: string;
   /** Why the action would change nothing. */

@@ -68,7 +68,7 @@ export function NodeToolbar({ node, layout, onMore, onMessages, onClose }: NodeT
                 title={item?.reason ?? `${label} ${key === 'T' ? 'on ' : ''}${node}`}
                 onClick={() => {
                   if (item?.reason !== undefined) return actions.notify('info', item.reason);
-                  if (item !== undefined) actions.act(item.action);
+                  if (item !== undefined) actions.act(item.action, item.followUps);
                   onClose(!isFocusByPointer());
                 }}
               >

@@ -19,6 +19,6 @@ export function useNodeLetters(onMessages: (node: NodeId) => void, close: () => 
     const { view, clock } = store.getState();
     const item = itemOfKey(view, node, key, clock);
     if (item?.reason !== undefined) actions.notify('info', item.reason);
-    else if (item !== undefined) actions.act(item.action);
+    else if (item !== undefined) actions.act(item.action, item.followUps);
   };
 }

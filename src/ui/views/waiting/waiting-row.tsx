@@ -97,5 +97,6 @@ export function WaitingRow({ message }: { readonly message: Waiting }): ReactEle
 
 function MoveItems({ sent }: Pick<Waiting, 'sent'>) {
   const playground = usePlayground((all) => all);
-  return <ActionMenu groups={[messageActions(playground, sent)]} onChoose={useMove()} />;
+  const move = useMove();
+  return <ActionMenu groups={[messageActions(playground, sent)]} onChoose={(action) => move(action)} />;
 }

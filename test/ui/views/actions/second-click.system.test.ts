@@ -262,6 +262,18 @@ describe('Reconnect', () => {
     expect(sides()).toBe(expected);
   });
 
+  it('keeps a flapping link, and one Undo takes it back', async () => {
+    const { page, type, click, world, sides } = await open();
+    await type('flap 60 400 on 1 3', 'isolate 3');
+    await click('Reconnect n3');
+    expect([world().cuts.size, Object.keys(world().flaps).sort()]).toEqual([0, ['n1>n3', 'n3>n1']]);
+    page.playground.actions.undo();
+    await page.playUntil(({ view }) => view.world.cuts.size > 0);
+    expect([sides(), Object.keys(world().flaps).length]).toEqual(['n1 n2 n4 n5 | n3', 2]);
+    await click('Reconnect n3');
+    expect([world().cuts.size, Object.keys(world().flaps).length]).toEqual([0, 2]);
+  });
+
   it('Heal cuts on a node that is not alone heals all its links', async () => {
     const { type, click, world } = await open();
     await type('split 1 2 | 3 4 | 5');

@@ -1,8 +1,8 @@
 import { useLayoutEffect, useRef } from 'react';
 import type { ClockStatus } from '../../../../play/control/clock-status.ts';
-import { ClusterError } from '../../../../play/control/cluster-error.ts';
 import type { World } from '../../../../core/run/world.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../../state/hooks.ts';
+import { performAsOne } from '../../../state/perform-as-one.ts';
 import { limitOf } from '../../actions/cluster-actions.ts';
 import type { Sides } from '../../side-order.ts';
 import type { StageLayout } from '../geometry.ts';
@@ -37,13 +37,9 @@ export function useDragPlan(drag: Drag | undefined, layout: StageLayout, onArran
     onArrange?.(arrangeSides(released, layout, view.world));
     store.setState({ cutting: undefined, selection: undefined });
     if (released.type !== 'join') return actions.act(action);
-    actions.attempt(async () => {
-      const refusals = await actions.change({ type: 'action', action }, (cluster) =>
-        cluster.actAsOne(() => released.actions),
-      );
-      const refusal = refusals.find((reason) => reason !== undefined);
-      if (refusal !== undefined) throw new ClusterError(refusal);
-    });
+    actions.attempt(() =>
+      actions.change({ type: 'action', action }, (cluster) => performAsOne(cluster, released.actions)),
+    );
   };
   return { plan, release };
 }
