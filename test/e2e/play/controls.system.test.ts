@@ -158,6 +158,53 @@ it('typing starts a line, also after a click on a node, and the empty box passes
   expect(await page.locator('input:focus').count()).toBe(0);
 });
 
+it('a line that starts with a sign, an emoji or a character of AltGr or Option arrives whole', async () => {
+  const page = await openPaused();
+  // Playwright has keys only for the characters of a US keyboard.
+  const session = await page.context().newCDPSession(page);
+  for (const sign of ['$', '-', '@', '#', '+', '=', '🛶', '€']) {
+    await clickNode(page, 'n2');
+    await session.send('Input.dispatchKeyEvent', { type: 'keyDown', key: sign, text: sign });
+    await page.keyboard.type('key=3');
+    expect(await findBox(page).inputValue()).toBe(`${sign}key=3`);
+    await findBox(page).fill('');
+  }
+  const presses = [
+    [{ key: '@', ctrlKey: true, altKey: true }, 1],
+    [{ key: 'å', altKey: true }, 1],
+    [{ key: 'Dead' }, 1],
+    [{ key: 'd', altKey: true }, 0],
+    [{ key: '+', ctrlKey: true }, 0],
+    [{ key: 'F5' }, 0],
+  ] as const;
+  for (const [press, focused] of presses) {
+    await findBox(page).blur();
+    await page.locator('body').dispatchEvent('keydown', press);
+    expect(await findBox(page).and(page.locator(':focus')).count(), press.key).toBe(focused);
+  }
+});
+
+it('a line that starts with a shortcut writes nothing, says so, and leads to the write box', async () => {
+  const page = await openPaused();
+  for (const line of ['.env=3', ',a.b = 3', '..kill 2']) {
+    await clickNode(page, 'n2');
+    await page.keyboard.type(line);
+    expect(await findBox(page).inputValue()).toBe('');
+    await page.getByText(`“${line[0]}” is a shortcut, so`).first().waitFor();
+    await page.keyboard.press('Enter');
+  }
+  expect(await listActions(page)).toEqual([]);
+  await page.keyboard.type('.env=3');
+  expect(await findBox(page).inputValue()).toBe('.env=3');
+  await findBox(page).fill('');
+  await findBox(page).blur();
+
+  for (const key of ['.', 'Escape']) await page.keyboard.press(key);
+  await page.keyboard.type('x=1');
+  expect(await findBox(page).inputValue()).toBe('x=1');
+  await findBox(page).fill('');
+});
+
 it('the keyboard goes from Partition to the nodes and on to Heal, which keeps its place', async () => {
   const page = await openPaused();
   const cutOffNext = async (heal: string) => {

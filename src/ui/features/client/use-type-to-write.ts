@@ -1,37 +1,98 @@
 import { type RefObject, useEffect } from 'react';
 import { jumpKinds } from '../../state/clock-keys.ts';
+import { useActions } from '../../state/hooks.ts';
 import { isNodeKey } from '../../views/stage/node-letters.ts';
 import { TYPING } from '../../state/shortcuts.ts';
 import { isFocusByPointer } from '../../widgets/focus-origin.ts';
 import { shortcutKeyOf } from '../../widgets/keyboard.ts';
 
-/** The characters with which a key or a command starts. */
-const STARTS_LINE = /^[\p{L}\p{N}_/"']$/u;
+/** The name of a key that types nothing. `Dead` is an accent, which waits for its letter. */
+const NAMED_KEY = /^(?!Dead$)(?:[A-Z]\w+)?$/;
 
-/** Moves the focus to the write box when a person starts to type elsewhere. The browser then puts the character there. */
+/** Keys that a person presses in the middle of a line. */
+const WITHIN_LINE = /^(?:Shift|Control|Alt|AltGraph|CapsLock|Backspace|Compose)$/;
+
+/**
+ * Moves the focus to the write box when a person starts to type elsewhere. The browser then puts the character there.
+ *
+ * Some characters are shortcuts, and nothing tells `.env=3` from a step of the clock that `env=3` follows. Either guess could write
+ * a key that was not meant. So what is typed directly after a shortcut is dropped with a notice, up to a click or a key such as Enter.
+ */
 export function useTypeToWrite(input: RefObject<HTMLInputElement | null>): void {
+  const { notify } = useActions();
   useEffect(() => {
-    const listen = (event: KeyboardEvent): void => {
-      const key = shortcutKeyOf(event);
-      // The Russian б is a letter at the place of the comma, and a Thai vowel is a mark at the place of a letter.
-      const startsLine = STARTS_LINE.test(event.key) || STARTS_LINE.test(key);
-      if (event.ctrlKey || event.metaKey || event.altKey || !startsLine || isTaken(key, event.target)) return;
-      input.current?.focus();
-      // A hidden box gets no focus, and the letter remains a shortcut.
-      if (document.activeElement === input.current) event.stopPropagation();
+    let shortcut: string | undefined;
+    let isDropping = false;
+    const endLine = (): void => {
+      shortcut = undefined;
+      isDropping = false;
     };
-    document.addEventListener('keydown', listen, true);
-    return () => document.removeEventListener('keydown', listen, true);
-  }, [input]);
+    const drop = (event: Event): void => {
+      event.preventDefault();
+      event.stopPropagation();
+    };
+    const startLine = (event: Event): void => {
+      const box = input.current;
+      // While the box is hidden, letters remain shortcuts.
+      if (box === null || box.getClientRects().length === 0) return;
+      if (shortcut === undefined) {
+        box.focus();
+        if (document.activeElement === box) event.stopPropagation();
+        return;
+      }
+      drop(event);
+      isDropping = true;
+      notify(
+        'info',
+        `“${shortcut}” is a shortcut, so what you type after it is ignored. Enter leads to the write box.`,
+      );
+    };
+    const continueLine = (event: KeyboardEvent): void => {
+      if (WITHIN_LINE.test(event.key)) return;
+      const isText = isCharacter(event);
+      if (isDropping && (isText || event.key === 'Enter') && !isInField(event)) {
+        // Enter would press the button that has the focus. It leads to the box, in which a second try arrives whole.
+        drop(event);
+        if (!isText) input.current?.focus();
+      }
+      if (!isText) endLine();
+    };
+    const takeKey = (event: KeyboardEvent): void => {
+      if (!isCharacter(event) || event.key === ' ' || isInField(event)) return;
+      if (isShortcut(event)) shortcut = event.key;
+      else startLine(event);
+    };
+    const listening = new AbortController();
+    const options = { capture: true, signal: listening.signal };
+    addEventListener('pointerdown', endLine, options);
+    // At the window, it comes before the clock's listener for the space bar.
+    addEventListener('keydown', continueLine, options);
+    document.addEventListener('keydown', takeKey, options);
+    return () => listening.abort();
+  }, [input, notify]);
+}
+
+/** Option types characters on a Mac, and AltGr counts as Ctrl and Alt. With a plain letter or digit, they are the browser's shortcuts. */
+function isCharacter({ key, ctrlKey, metaKey, altKey }: KeyboardEvent): boolean {
+  return !metaKey && !NAMED_KEY.test(key) && (altKey ? !/^[a-z\d]$/i.test(key) : !ctrlKey);
+}
+
+function isInField({ target }: Event): boolean {
+  return target instanceof Element && target.closest(`${TYPING}, [role="listbox"][data-state]`) !== null;
 }
 
 /** The toolbar of a node and the playhead have letters of their own, but not after a click: `key=1` must not kill a node. */
-function isTaken(key: string, target: EventTarget | null): boolean {
+function isShortcut(event: KeyboardEvent): boolean {
+  const { target } = event;
+  const key = shortcutKeyOf(event);
+  if (key === '?') return true;
+  if (event.altKey) return false;
+  // The Russian б is at the place of the comma, but it is a letter.
+  if (event.key === '.' || event.key === ',') return true;
   if (!(target instanceof Element)) return false;
-  if (target.closest(`${TYPING}, [role="listbox"][data-state]`) !== null) return true;
   if (target.closest('[role="slider"]') !== null) {
-    const isShortcut = jumpKinds.some((kind) => kind.key === key.toUpperCase());
-    return key === '0' || (!isFocusByPointer() && isShortcut);
+    const isJump = jumpKinds.some((kind) => kind.key === key.toUpperCase());
+    return key === '0' || /^[-+=]$/.test(event.key) || (!isFocusByPointer() && isJump);
   }
   return !isFocusByPointer() && target.closest('.node-toolbar') !== null && isNodeKey(key);
 }

@@ -20,7 +20,7 @@ const gestures: readonly (readonly [gesture: string, effect: string])[] = [
 const pageKeys: readonly (readonly [key: string, effect: string])[] = [
   ['Space', 'Play or pause'],
   [', and .', 'Step back or forward by one event'],
-  ['A letter', 'Start a write or a command, also on a focused node'],
+  ['A letter', 'Start a write or a command, also on a focused node; after a shortcut, press Esc first'],
   [commandKey('K'), 'Find an action or a topic'],
   [commandKey('Z'), 'Undo'],
   [commandKey('Shift Z'), 'Redo; also with Ctrl Y'],
