@@ -86,6 +86,6 @@ export function stateOfView(view: NodeView): Record<string, unknown> {
     heldUntilUs: view.lease.heldUntilUs,
     promisedUntilUs: view.lease.promisedUntilUs,
     waitUntilUs: view.lease.waitUntilUs,
-    store: view.store.toObject(),
+    store: Object.fromEntries(view.store),
   };
 }

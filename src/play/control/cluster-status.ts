@@ -34,7 +34,8 @@ export function statusOf(timeline: Timeline, clock: ClockStatus, seed: number, c
         lastLogIndex: lastIndexOf(node),
         logBaseIndex: Math.min(node.base.index, node.snapshot?.index ?? 0),
         snapshotIndex: node.snapshot?.index ?? 0,
-        store: node.store.toObject(),
+        // Immutable's toObject() skips `constructor` and `__proto__`.
+        store: Object.fromEntries(node.store),
         hasAllKeys: hasAllKeys(node),
         failure: machine.failure ?? node.halted,
       },

@@ -1,7 +1,9 @@
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { RaftClient } from '../../../src/adapter/server/raft-store.ts';
+import { inheritedNames } from '../../support/inherited-names.ts';
 import { eventually } from '../../support/eventually.ts';
 import { hasTerminal, TypedShell } from '../typed-shell.ts';
 import { type CommandResult, RunningCommand, runWhitewater, startCluster } from '../run-whitewater.ts';
@@ -128,6 +130,35 @@ describe('whitewater cluster', () => {
       expect(await read(node, 'dump.txt')).toMatch(new RegExp(`^${node} applies entry \\d+`, 'm'));
     }
     await rm(folder, { recursive: true });
+  });
+
+  it('treats the names that every object has as keys, in commands, the HTTP API and the library', async () => {
+    const client = await RaftClient.connect({ endpoints: urls, token });
+    onTestFinished(() => client.close());
+    const folder = await mkdtemp(join(tmpdir(), 'whitewater-keys-'));
+    onTestFinished(() => rm(folder, { recursive: true }));
+    for (const key of inheritedNames) {
+      const url = `${urls[0]}/kv/${key}`;
+      expect(await client.get(key)).toBeUndefined();
+      expect((await runOnCluster('put', key, 'a')).code).toBe(0);
+      expect((await fetch(`${url}/append`, { method: 'POST', headers: authorized, body: 'b' })).ok).toBe(true);
+      expect(await client.append(key, 'c')).toBe('abc');
+      expect(await (await fetch(url, { headers: authorized })).text()).toBe('abc');
+      expect((await runOnCluster('get', key)).out).toBe('abc\n');
+      for (const one of urls) await waitForKey(one, key);
+    }
+    const all: unknown = expect.arrayContaining([...inheritedNames]);
+    expect(await client.keys()).toEqual(all);
+    expect((await runOnCluster('keys')).out.split('\n')).toEqual(all);
+    const exported = (await runOnCluster('export-keys')).out;
+    expect((await runOnCluster('dump', folder)).code).toBe(0);
+    const log = await readFile(join(folder, 'n1', 'logs.txt'), 'utf8');
+    for (const key of inheritedNames) {
+      expect(exported).toContain(JSON.stringify({ key: btoa(key), value: btoa('abc') }));
+      expect(log).toContain(`SET ${key} a `);
+      expect((await runOnCluster('del', key)).code).toBe(0);
+      expect(await client.get(key)).toBeUndefined();
+    }
   });
 
   it('runs commands in the language of the playground from the shell', async () => {

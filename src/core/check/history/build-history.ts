@@ -198,7 +198,7 @@ class HistoryBuilder {
 
   /** Returns the call, or an error message. */
   #callOf(name: string, value: EdnValue): Call | string {
-    const type = CALLS[name];
+    const type = Object.hasOwn(CALLS, name) ? CALLS[name] : undefined;
     const isKnown = type !== undefined && (this.#model === 'kv' || (type !== 'append' && type !== 'delete'));
     if (!isKnown) {
       const known = NAMES[this.#model].map((each) => `:${each}`).join(', ');

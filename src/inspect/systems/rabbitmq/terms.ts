@@ -100,7 +100,10 @@ export function readEntry(data: Uint8Array): EntryContent {
     if (reader.u8() !== TUPLE) return { command: 'other', takenMs };
     reader.u8();
     const name = readPart(reader);
-    return { command: (typeof name === 'string' ? commands[name] : undefined) ?? 'other', takenMs };
+    return {
+      command: (typeof name === 'string' && Object.hasOwn(commands, name) ? commands[name] : undefined) ?? 'other',
+      takenMs,
+    };
   } catch (error) {
     if (error instanceof RangeError) return { command: 'other' };
     throw error;

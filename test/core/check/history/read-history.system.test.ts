@@ -226,6 +226,7 @@ describe('A history of vectors', () => {
     ],
     ['[0 :invoke]', 'Line 1: :f is missing.'],
     ['[0 :begin :read nil]', 'Line 1: :type must be :invoke, :ok, :fail or :info, but is ":begin".'],
+    ['[0 :invoke :constructor 1]', 'Line 1: :f is :constructor, but a kv has only :get, :put, :append, :delete, :cas.'],
     ['[0 :invoke :acquire 0x1F]', 'Line 1: :f is :acquire, but a kv has only :get, :put, :append, :delete, :cas.'],
   ])('with an error is rejected with the line: %j', (text, error) => {
     expect(errorOf(text)).toBe(error);
