@@ -76,7 +76,7 @@ function explainRefusal(
     'no-such-member': `${subject} is not a member`,
     'nothing-changes': change.type === 'replace' ? `the leader knows of no new disk of ${subject}` : role,
     'no-majority-answers': missing
-      ? describeLostMajority(missing, nameOf, remedy)
+      ? `${describeLostMajority(missing, nameOf, remedy)} (force stops all writes)`
       : 'the voters that answer would not be a majority after it',
     'no-voters-left': 'no voter would be left',
     'learner-behind': `${isSet ? 'a learner among them' : subject} lacks committed entries or does not answer`,
@@ -120,7 +120,12 @@ function describeLostMajority(
 ): string {
   const problem = `${listed(silent.map(nameOf))} ${silent.length === 1 ? 'does' : 'do'} not answer`;
   const some = someOf(silent.length, missingVotes(voters, silent.length));
-  return `${problem}, so no majority would be left; ${remedy} ${some} first (force stops all writes)`;
+  return `${problem}, so no majority would be left; ${remedy} ${some} first`;
+}
+
+/** The refusal for a menu, in which force is an item of its own, or is not offered. */
+export function lostMajoritySentence(missing: MissingMajority): string {
+  return `${describeLostMajority(missing, String, 'restore contact with')}.`;
 }
 
 /** Warns of what happens if the leader makes the change although it refuses it, in one sentence. */

@@ -1,9 +1,14 @@
 import { NO_LEADER_TO_CHANGE, NO_LEADER_TO_TRANSFER } from '../../../play/control/cluster-error.ts';
+import { hasMajorityElsewhere } from '../../../play/cluster-state/majority-elsewhere.ts';
 import type { MembershipChange } from '../../../core/raft/membership-change.ts';
 import type { NodeId } from '../../../core/raft/types.ts';
 import type { Action, Delay, DirectedLink, DiskDamage, DiskWrites, LinkQuality } from '../../../core/run/action.ts';
 import { changedQuality, isAlone, linkKey, linksBetween, notLate, sameQuality } from '../../../core/run/links.ts';
-import { describeForceRisk } from '../../../core/timeline/describe/describe-membership.ts';
+import {
+  describeForceRisk,
+  lostMajoritySentence,
+  refusalSentence,
+} from '../../../core/timeline/describe/describe-membership.ts';
 import { hasOtherDisk, membershipIn, presentConfiguration } from '../../../core/timeline/view/membership.ts';
 import { findMembershipRefusal } from '../../../core/run-input/membership-refusal.ts';
 import { validateAction } from '../../../core/run-input/validate-action.ts';
@@ -357,6 +362,12 @@ export function addNodeItems(view: View): readonly AddItem[] {
 function changeItem(view: View, label: string, change: MembershipChange): ActionItem {
   const leader = leaderOf(view);
   const item = actionItem(view, label, { type: 'change-membership', from: leader ?? 'n1', change });
-  if (leader !== undefined) return item;
-  return { ...item, reason: NO_LEADER_TO_CHANGE };
+  if (leader === undefined) return { ...item, reason: NO_LEADER_TO_CHANGE };
+  const refusal = item.reason === undefined ? undefined : findMembershipRefusal(view, leader, change);
+  // A paused leader and lost disks have reasons of their own.
+  if (refusal?.missing === undefined || item.reason !== refusalSentence(refusal, leader)) return item;
+  if (hasMajorityElsewhere(view, leader)) {
+    return { ...item, reason: `${leader} is cut off from the majority. Wait until that side has elected a leader.` };
+  }
+  return refusal.reason === 'no-majority-answers' ? { ...item, reason: lostMajoritySentence(refusal.missing) } : item;
 }

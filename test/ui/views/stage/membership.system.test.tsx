@@ -93,6 +93,35 @@ describe('The menus', () => {
     ]);
   });
 
+  it('advise to wait if the leader is cut off from a majority, and name no force', async () => {
+    const { leader = '' } = await screen.control.status();
+    const [n1 = '', n2 = '', n3 = '', n4 = ''] = view().world.nodes.filter((id) => id !== leader);
+    const reasons = (): readonly unknown[] => addNodeItems(view()).map(({ reason }) => reason);
+    await screen.control.act({
+      type: 'split',
+      groups: [
+        [leader, n1],
+        [n2, n3, n4],
+      ],
+    });
+    await screen.frame();
+    const wait = `${leader} is cut off from the majority. Wait until that side has elected a leader.`;
+    expect(reasons()).toEqual([wait, wait]);
+    expect(offered(n1)).toContain(`(Remove from cluster) ${wait}`);
+    await advanceBy(1_500);
+    expect(reasons()).toEqual([undefined, undefined]);
+  });
+
+  it('advise to restore contact if no side has a majority', async () => {
+    const { leader = '' } = await screen.control.status();
+    const [n1 = '', n2 = '', n3 = '', n4 = ''] = view().world.nodes.filter((id) => id !== leader);
+    await screen.control.act({ type: 'split', groups: [[leader, n1], [n2, n3], [n4]] });
+    await screen.frame();
+    expect(addNodeItems(view())[0]?.reason).toBe(
+      `${n2}, ${n3} and ${n4} do not answer, so no majority would be left; restore contact with one of them first.`,
+    );
+  });
+
   it('refuse membership changes without a leader', async () => {
     await screen.control.reset({ nodes: 3 });
     await screen.frame();
@@ -155,7 +184,7 @@ describe('The tooltips', () => {
       risk: `Nothing commits until one of ${n1} and ${n2} answers, not even the reverse change.`,
     });
     expect(offered(n3)).toContain(
-      `(Remove from cluster) ${n1} and ${n2} do not answer, so no majority would be left; restore contact with one of them first (force stops all writes).`,
+      `(Remove from cluster) ${n1} and ${n2} do not answer, so no majority would be left; restore contact with one of them first.`,
     );
     await control.removeNode(n3, { force: true });
   });
