@@ -1,3 +1,4 @@
+import { closestName } from '../../../core/base/closest-word.ts';
 import { decodeLeniently, decodeText, NOT_TEXT } from '../../../core/base/decode-text.ts';
 import { errorMessage } from '../../../core/base/errors.ts';
 import { detectFormat, isTraceOrHistory } from '../../../core/check/file-format.ts';
@@ -64,14 +65,24 @@ export function recognizePastedFile(text: string): File | undefined {
   return isKnown ? new File([text], 'Pasted text') : undefined;
 }
 
-/** `maybe`: only the name or only the content is that of a story. Servers have YAML files too, and a log can have a line `summary:`. */
+/** `maybe`: the file only resembles a story. Servers have YAML files too, and a log can have a line `summary:`. */
 export async function detectStory(file: File): Promise<'yes' | 'maybe' | 'no'> {
   const start = await startOf(file);
   if (recognizeOwnFile(start)?.reader === 'story') return 'yes';
   const format = detectFormat(start);
   const isYaml = /\.ya?ml$/i.test(file.name);
   if (format === 'story') return isYaml ? 'yes' : 'maybe';
-  return isYaml && format === undefined ? 'maybe' : 'no';
+  return isYaml && format === undefined && hasStoryFields(start) ? 'maybe' : 'no';
+}
+
+const storyFields = ['title', 'summary', 'seed', 'steps', 'say', 'goal', 'solution', 'start', 'config'];
+
+/** True if at least half of the outermost fields are those of a story, however they are spelt. One `config` is too common. */
+function hasStoryFields(yaml: string): boolean {
+  const fields = [...yaml.matchAll(/^([ \t]*)(?:- +)?["']?(\w{1,60})["']?[ \t]*[:=]/gm)];
+  const outermost = fields.filter(([, indent]) => indent === fields[0]?.[1]);
+  const known = outermost.flatMap(([, , name = '']) => closestName(name.toLowerCase(), storyFields) ?? []);
+  return known.some((name) => name !== 'config') && 2 * known.length >= outermost.length;
 }
 
 /**
