@@ -1,7 +1,7 @@
 import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { FEW_FRAMES_MS, openPage } from '../support/browser.ts';
-import { findCenter, openPausedPlayground } from '../support/playground.ts';
+import { findCenter, openPausedPlayground, runCommand } from '../support/playground.ts';
 import { settle } from '../support/screen-checks.ts';
 
 const laptop = { width: 1366, height: 650 };
@@ -84,4 +84,41 @@ it('on a laptop the first challenge leaves room for three lines of the timeline'
   const { y = NaN } = (await page.getByRole('tabpanel', { name: 'Timeline' }).boundingBox()) ?? {};
   await savePicture(page, 'challenge');
   expect(laptop.height - y).toBeGreaterThanOrEqual(3 * 28);
+});
+
+/** The titles of sides that lie under a button of this row. Runs in the page. */
+function findCoveredTitles(row: Element): readonly string[] {
+  const buttons = [...row.children].map((button) => button.getBoundingClientRect());
+  return [...document.querySelectorAll('.stage .island text')].flatMap((title) => {
+    const { left, right, top, bottom } = title.getBoundingClientRect();
+    const isCovered = buttons.some(
+      (box) => right > box.left && left < box.right && bottom > box.top && top < box.bottom,
+    );
+    return isCovered ? title.textContent : [];
+  });
+}
+
+it.each(['with', 'without'])('Heal all and Revive all cover the title of no side, %s a hint', async (hint) => {
+  const { page } = await openPausedPlayground();
+  await page.evaluate(() => whitewater.advanceTo(2_000));
+  if (hint === 'without') await page.locator('.first-step .icon-button').click();
+  for (const command of ['split 1 5 | 2 3 | 4', 'split 1 5 | 2 | 3 | 4', 'kill 1 2 3']) {
+    await runCommand(page, command);
+    await page
+      .getByRole('button', { name: command.startsWith('kill') ? 'Revive all' : 'Heal all', exact: true })
+      .waitFor();
+    for (const size of [
+      { width: 911, height: 512 },
+      { width: 1040, height: 700 },
+      phone,
+      laptop,
+      { width: 1280, height: 800 },
+    ]) {
+      await page.setViewportSize(size);
+      await settle(page);
+      const where = `${command} at ${size.width}`;
+      expect(await page.locator('.stage .island text').count(), where).toBeGreaterThan(0);
+      expect.soft(await page.locator('.repair-buttons').evaluate(findCoveredTitles), where).toEqual([]);
+    }
+  }
 });
