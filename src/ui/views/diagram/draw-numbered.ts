@@ -26,30 +26,48 @@ interface Disc {
 
 const RADIUS_PX = 8.5;
 const PITCH_PX = 2 * RADIUS_PX + 2;
+/** The middle of the row above all lanes. */
+const TOP_ROW_Y = RADIUS_PX + 1;
+/** Lower lanes have no room for a number between them. */
+const MIN_LANE_PX = 2 * PITCH_PX - 6;
 
-/** A number above the lane of each step, with its words where they fit. Steps of the network are above all lanes. */
-export function drawNumbered(pen: Pen, { steps, isFailure, wrongMessage }: NumberedSteps): void {
-  const { lanes, window, x } = pen;
-  if (isFailure) drawBlamedMessage(pen, wrongMessage);
+/** A number for each step, with a line to its place, and with its words where they fit. */
+export function drawNumbered(pen: Pen, numbered: NumberedSteps): void {
+  if (numbered.isFailure) drawBlamedMessage(pen, numbered.wrongMessage);
+  const rows = placeDiscs(pen, numbered);
+  for (const disc of rows.flat()) drawPointer(pen, disc);
+  for (const row of rows) {
+    for (const [place, disc] of row.entries()) {
+      drawDisc(pen, disc, (row[place + 1]?.x ?? pen.lanes.right + RADIUS_PX) - RADIUS_PX);
+    }
+  }
+}
+
+/** Returns the numbers in rows. Each stands above the lane of its node. Those of the network, and of low lanes, are above all lanes. */
+export function placeDiscs(
+  { lanes, window, x, endUs }: Pick<Pen, 'lanes' | 'window' | 'x' | 'endUs'>,
+  { steps, isFailure }: NumberedSteps,
+): readonly (readonly Disc[])[] {
   const rows = new Map<number, Disc[]>();
   for (const [place, { atUs, node, text }] of steps.entries()) {
     if (atUs < window.fromUs || atUs > window.toUs) continue;
     const lane = lanes.nodes.find(({ actor }) => actor === node);
-    const y = lane === undefined ? RADIUS_PX + 1 : lane.y - (lane.height < 2 * PITCH_PX - 6 ? 0 : RADIUS_PX + 7);
+    const hasOwnRow = lane !== undefined && lane.height >= MIN_LANE_PX;
+    const y = hasOwnRow ? Math.max(TOP_ROW_Y + PITCH_PX - 1, lane.y - RADIUS_PX - 7) : TOP_ROW_Y;
     const isBroken = isFailure && place === steps.length - 1;
     const disc = { number: place + 1, text, at: [x(atUs), lane?.y ?? lanes.top] as const, x: x(atUs), y, isBroken };
     rows.set(y, [...(rows.get(y) ?? []), disc]);
   }
-  const room = Math.max(1, Math.floor((lanes.right - lanes.left) / (2.5 * PITCH_PX)));
-  for (const all of rows.values()) {
+  // The playhead rests at the end.
+  const right = Math.max(lanes.left + PITCH_PX, Math.min(lanes.right, x(endUs))) - RADIUS_PX - 6;
+  // With room to spare, the numbers stay near their steps. Several rows need more, because their lines cross each other.
+  const room = Math.max(1, Math.floor((right - lanes.left) / ((rows.size > 1 ? 2.5 : 1.5) * PITCH_PX)));
+  return [...rows.values()].map((all) => {
     // In a crowded row, the last steps say most.
     const row = all.slice(-room);
-    // The playhead rests at the end.
-    spread(row, lanes.left, Math.max(lanes.left + PITCH_PX, Math.min(lanes.right, x(pen.endUs))) - RADIUS_PX - 6);
-    for (const [place, disc] of row.entries()) {
-      drawDisc(pen, disc, (row[place + 1]?.x ?? lanes.right + RADIUS_PX) - RADIUS_PX);
-    }
-  }
+    spread(row, lanes.left, right);
+    return row;
+  });
 }
 
 /** Moves discs apart, within the borders. */
@@ -66,10 +84,15 @@ function spread(row: readonly Disc[], left: number, right: number): void {
   }
 }
 
-function drawDisc({ context, palette }: Pen, { number, text, at, x, y, isBroken }: Disc, untilX: number): void {
+function drawPointer({ context, palette }: Pen, { at, x, y, isBroken }: Disc): void {
   context.strokeStyle = isBroken ? palette.broken : palette.inkSoft;
   context.lineWidth = 1;
   strokeLines(context, [...at, x, y]);
+  context.fillStyle = isBroken ? palette.broken : palette.ink;
+  fillDots(context, [...at], 2);
+}
+
+function drawDisc({ context, palette }: Pen, { number, text, x, y, isBroken }: Disc, untilX: number): void {
   context.fillStyle = isBroken ? palette.broken : palette.ink;
   fillDots(context, [x, y], RADIUS_PX);
   context.font = palette.boldFont;
