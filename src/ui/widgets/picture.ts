@@ -45,13 +45,13 @@ export function framePicture({ width, height, markup, caption, ink, ground = 'va
 }
 
 /** Returns the picture with the page's typefaces inside, so that it looks the same on every machine. */
-export async function embedFonts(picture: Picture): Promise<Picture> {
+async function embedFonts(picture: Picture): Promise<Picture> {
   const style = `<style>${await embedFontFaces(picture.svg)}text{font-variant-ligatures:none}</style>\n`;
   const end = picture.svg.lastIndexOf('</svg>');
   return { ...picture, svg: picture.svg.slice(0, end) + style + picture.svg.slice(end) };
 }
 
-export function urlOf({ svg }: Picture): string {
+function urlOf({ svg }: Picture): string {
   return `data:image/svg+xml;charset=utf-8,${encodeURIComponent(svg)}`;
 }
 

@@ -1,17 +1,20 @@
-import { use, useEffect, useMemo, useState } from 'react';
+import { use, useCallback, useEffect, useMemo, useState } from 'react';
 import { PlaygroundContext } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
-import { embedFonts, type Picture, urlOf } from '../../widgets/picture.ts';
+import { type Picture, rasterize } from '../../widgets/picture.ts';
 import type { Theme } from '../../widgets/theme.ts';
 import { createDrawer, type Stretch, type Subject } from './draw-picture.tsx';
 import { PastEvents } from './past-events.ts';
 import { errorMessage } from '../../../core/base/errors.ts';
 
+/** The longer side of a preview: twice the width of its box, so that it is sharp on dense screens. */
+const PREVIEW_PX = 1_280;
+
 interface Drawn {
   /** Missing until the picture of the present choices is drawn. */
   readonly picture?: Picture;
-  /** The address of the last picture that was drawn. */
-  readonly url?: string;
+  /** The last picture that was drawn. In an `img` on the page, WebKit can paint an SVG picture without its text. */
+  readonly canvas?: HTMLCanvasElement;
   /** The theme and the subject of that picture. */
   readonly theme?: Theme;
   readonly subject?: Subject;
@@ -39,7 +42,8 @@ export function usePicture(playground: Playground, subject: Subject, theme: Them
             ? await past.showStretch({ fromUs, toUs }, signal)
             : { shown: playground, remark: undefined };
         const picture = drawer.draw(subject, shown, { fromUs, toUs });
-        return { picture, url: urlOf(await embedFonts(picture)), theme, subject, remark };
+        const canvas = await rasterize(picture, PREVIEW_PX / Math.max(picture.width, picture.height));
+        return { picture, canvas, theme, subject, remark };
       } finally {
         drawer.dispose();
       }
@@ -55,10 +59,11 @@ export function usePicture(playground: Playground, subject: Subject, theme: Them
 }
 
 /** Its box is there before the picture is drawn. */
-export function PicturePreview({ picture: { url, theme, subject = 'ring', problem } }: { readonly picture: Drawn }) {
+export function PicturePreview({ picture: { canvas, theme, subject = 'ring', problem } }: { readonly picture: Drawn }) {
+  const show = useCallback((box: HTMLElement | null) => canvas && box?.replaceChildren(canvas), [canvas]);
   return (
     <div className="export-preview picture-preview" data-theme={theme} data-subject={subject}>
-      {url !== undefined && <img src={url} alt="Preview" />}
+      {canvas !== undefined && <div ref={show} role="img" aria-label="Preview" />}
       {problem !== undefined && <p role="alert">{problem}</p>}
     </div>
   );
