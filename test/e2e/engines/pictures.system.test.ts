@@ -7,7 +7,7 @@ const measureHeadline = `(async () => {
   const context = Object.assign(document.createElement('canvas'), { width: 880, height: 572 }).getContext('2d');
   context.fillStyle = 'white';
   context.fillRect(0, 0, 880, 572);
-  context.drawImage(document.querySelector('.picture-preview :is(img, canvas)'), 0, 0, 880, 572);
+  context.drawImage(document.querySelector('.picture-preview canvas'), 0, 0, 880, 572);
   return context.getImageData(20, 20, 160, 60).data.filter((value, at) => at % 4 === 0 && value < 100).length;
 })()`;
 
@@ -16,7 +16,8 @@ describeInEngines((open) => {
     const tab = await open();
     await tab.script('await whitewater.pause();');
     await tab.pressButton('Share and export');
-    await tab.poll(`document.querySelector('.picture-preview :is(img, canvas)') !== null`).toBe(true);
+    // WebKit loses the text of an SVG image only at times, so the preview must be a canvas.
+    await tab.poll(`document.querySelector('.picture-preview canvas') !== null`).toBe(true);
     expect(await tab.evaluate(measureHeadline)).toBeGreaterThan(200);
     await tab.expectNoErrors();
   });
