@@ -1,6 +1,6 @@
 import type { NodeId } from '../../raft/types.ts';
 import type { DirectedLink } from '../../run/action.ts';
-import { isAlone, linkKey, linksBetween, sideOf } from '../../run/links.ts';
+import { linkKey, linksBetween, sideOf } from '../../run/links.ts';
 import { changeWorld, type World } from '../../run/world.ts';
 import type { ActionEvent } from '../events/event.ts';
 
@@ -12,9 +12,26 @@ import type { ActionEvent } from '../events/event.ts';
 export interface Isolations {
   readonly nodes: readonly NodeId[];
   readonly cuts: ReadonlySet<string>;
-  /** The nodes whose isolation was taken back. Undo on a real cluster isolates such a node again with a `cut`. */
-  readonly returned: readonly NodeId[];
 }
+
+/**
+ * _Undo_ rewinds a simulated cluster, and the isolations with it. On a real cluster it is a command of cuts and heals, which do not tell
+ * what they stand for. So the view keeps the state before each command, and returns to the last one if an _Undo_ restores its cuts.
+ */
+export interface IsolationHistory extends Isolations {
+  readonly steps: readonly Step[];
+  /** The command that has returned to this state. */
+  readonly undoId?: string;
+}
+
+interface Step {
+  readonly commandId: string;
+  readonly worldCuts: ReadonlySet<string>;
+  readonly isolations: Isolations;
+}
+
+const MAX_STEPS = 100;
+const noIsolations: Isolations = { nodes: [], cuts: new Set() };
 
 const keyOf = ({ from, to }: DirectedLink): string => linkKey(from, to);
 
@@ -24,37 +41,60 @@ export function listOwnCuts({ nodes, cuts }: Isolations, world: World, node: Nod
   return linksBetween(node, others).filter((link) => !cuts.has(keyOf(link)));
 }
 
-/** A real cluster carries out a command in parts. Each part names the whole command, so the later ones change nothing here. */
 export function followIsolations(
-  known: Isolations | undefined,
-  { action: part, command, isInitial }: ActionEvent,
+  known: IsolationHistory | undefined,
+  event: ActionEvent,
   before: World,
   after: World,
-): Isolations | undefined {
-  const action = command?.action ?? part;
-  if (before.cuts === after.cuts && action.type !== 'start-node') return known;
-  const { nodes = [], returned = [] } = known ?? {};
-  const present = known !== undefined && nodes.length > 0 ? known : { nodes, returned, cuts: before.cuts };
-  const isolate = (node: NodeId): Isolations =>
-    nodes.includes(node)
-      ? present
-      : { ...present, nodes: [...nodes, node], returned: returned.filter((id) => id !== node) };
-  if (action.type === 'isolate' && isInitial !== true) return isolate(action.node);
-  if (known === undefined) return undefined;
-  switch (action.type) {
-    case 'cut': {
-      const isOwn = (node: NodeId): boolean => action.links.every(({ from, to }) => from === node || to === node);
-      const again = command?.isUndo && [...nodes, ...returned].find(isOwn);
-      if (again !== undefined && isAlone(changeWorld(before, action, 0), again)) return isolate(again);
-      return withCuts(present, action.links);
-    }
-    case 'heal':
-      return action.links && heal(present, before, action.links);
-    case 'start-node':
-      return addNode(present, before, action.node, action.cutFrom ?? []);
-    default:
-      return undefined;
+): IsolationHistory | undefined {
+  const { command } = event;
+  const isChanged = before.cuts !== after.cuts;
+  if (!isChanged && event.action.type !== 'start-node') return known;
+  const isolations = known?.nodes.length ? { nodes: known.nodes, cuts: known.cuts } : { nodes: [], cuts: before.cuts };
+  const next = changeIsolations(isolations, event, before);
+  if (known === undefined) return next.nodes.length === 0 ? undefined : { ...next, steps: [] };
+  const { steps } = known;
+  if (command === undefined || !isChanged) return { ...known, ...next };
+  if (command.isUndo !== true) {
+    if (steps.some(({ commandId }) => commandId === command.id)) return { ...next, steps };
+    const step = { commandId: command.id, worldCuts: before.cuts, isolations };
+    return { ...next, steps: [...steps, step].slice(-MAX_STEPS) };
   }
+  if (command.id === known.undoId) return known;
+  const last = steps.at(-1);
+  const { cuts } = changeWorld(before, command.action, 0);
+  const isBack = last?.worldCuts.size === cuts.size && [...cuts].every((key) => last.worldCuts.has(key));
+  return isBack ? { ...last.isolations, steps: steps.slice(0, -1), undoId: command.id } : { ...next, steps };
+}
+
+/** A real cluster carries out a command in parts. Each part names the whole command, so the later ones change nothing here. */
+function changeIsolations(known: Isolations, event: ActionEvent, world: World): Isolations {
+  const action = event.command?.action ?? event.action;
+  switch (action.type) {
+    case 'isolate':
+      if (event.isInitial === true) return noIsolations;
+      return known.nodes.includes(action.node) ? known : { ...known, nodes: [...known.nodes, action.node] };
+    case 'cut':
+      return withCuts(
+        known,
+        action.links.filter((link) => isPlainCut(known, event, world, link)),
+      );
+    case 'heal':
+      return action.links === undefined ? noIsolations : heal(known, world, action.links);
+    case 'start-node':
+      return addNode(known, world, action.node, action.cutFrom ?? []);
+    default:
+      return noIsolations;
+  }
+}
+
+/**
+ * Not every part of an isolation names its command: a node can fall silent before it answers, or report its part when the page finds it.
+ * A link of an isolated node that is still open can only wait for such a part.
+ */
+function isPlainCut({ nodes }: Isolations, event: ActionEvent, world: World, link: DirectedLink): boolean {
+  if (event.command !== undefined || !(nodes.includes(link.from) || nodes.includes(link.to))) return true;
+  return event.isInitial !== true && world.cuts.has(keyOf(link));
 }
 
 function withCuts(known: Isolations, links: readonly DirectedLink[]): Isolations {
@@ -73,7 +113,6 @@ function heal(known: Isolations, world: World, links: readonly DirectedLink[]): 
   return {
     nodes: known.nodes.filter((node) => !touched.includes(node)),
     cuts: new Set([...withCuts(known, rest).cuts].filter((key) => !healed.has(key))),
-    returned: [...known.returned, ...returned],
   };
 }
 

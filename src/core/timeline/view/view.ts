@@ -1,5 +1,5 @@
 import type { Absence } from './absence.ts';
-import type { Isolations } from './isolations.ts';
+import type { IsolationHistory } from './isolations.ts';
 import { isImmutable, type List, type Map as ImmutableMap, type OrderedMap } from 'immutable';
 import type { RequestOutcome } from '../../kv/client-message.ts';
 import type { Operation } from '../../kv/command.ts';
@@ -53,8 +53,8 @@ export interface View {
   readonly move?: { readonly number: number; readonly index: number; readonly atUs: number } | undefined;
   /** For a node that is alone: its side just before that, if the events tell it. */
   readonly formerSides?: Readonly<Record<NodeId, readonly NodeId[]>> | undefined;
-  /** Absent until a node is isolated, and after a split. */
-  readonly isolations?: Isolations | undefined;
+  /** Absent until a node is isolated. */
+  readonly isolations?: IsolationHistory | undefined;
   readonly termHues: TermHues;
   /** The last {@link MAX_LEADER_CHANGES}, oldest first. */
   readonly leaderChanges: readonly LeaderChange[];

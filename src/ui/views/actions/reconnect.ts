@@ -28,8 +28,8 @@ export function reconnectItem(view: View, node: NodeId): ActionItem {
 
 /** A real node can refuse its part of an isolation, or a new node can reach it, so only those that are alone count. */
 function findIsolations({ isolations, world }: View): Isolations {
-  const { nodes = [], cuts = world.cuts, returned = [] } = isolations ?? {};
-  return { nodes: world.nodes.filter((id) => nodes.includes(id) && isAlone(world, id)), cuts, returned };
+  const { nodes = [], cuts = world.cuts } = isolations ?? {};
+  return { nodes: world.nodes.filter((id) => nodes.includes(id) && isAlone(world, id)), cuts };
 }
 
 /** A heal also ends flapping and clogs, so these actions start them again. */

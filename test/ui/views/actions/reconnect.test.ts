@@ -20,7 +20,7 @@ const simulated = (view: View, action: Action): View => record(view, { action })
 /** Each node of a real cluster reports the change of its own links, with the command. */
 const real = (view: View, action: Action): View => reportParts(view, action, {});
 
-function reportParts(view: View, action: Action, tag: { readonly isUndo?: true }): View {
+function reportParts(view: View, action: Action, tag: { readonly id?: string; readonly isUndo?: true }): View {
   if (action.type === 'flap' || action.type === 'start-node') return simulated(view, action);
   const command = { id: String(view.eventCount), action, ...tag };
   const [was, is] = [view.world.cuts, changeWorld(view.world, action, 1).cuts];
@@ -164,18 +164,46 @@ it('a clog outlasts Isolate and Reconnect', () => {
   expect(reconnect(view, 'n1').world.clogs).toEqual(view.world.clogs);
 });
 
-it('Reconnect does the same again after Undo on a real cluster', () => {
-  const before = [cut('n1', 'n2'), isolate('n1'), isolate('n3')].reduce(real, start(5));
-  const first = reconnect(before, 'n1', real);
-  const heal = itemOfKey(before, 'n1', 'H', {})?.action;
-  assert(heal !== undefined);
-  const undone = inverseOf(before.world, heal, 1).reduce(
-    (view, one) => reportParts(view, one, { isUndo: true }),
-    first,
-  );
-  expect(undone.world.cuts).toEqual(before.world.cuts);
-  const last = reconnect(reconnect(undone, 'n1', real), 'n3', real);
-  expect(linksOf(last.world).cuts).toEqual(['n1>n2', 'n2>n1']);
+describe('Reconnect does the same again on a real cluster after Undo of', () => {
+  const heal = (node: string, ...others: string[]): Action => ({ type: 'heal', links: linksBetween(node, others) });
+  const apart = split('n1 n5', 'n2 n3 n4');
+  const isolated = [apart, isolate('n2'), isolate('n4')];
+  const buttons = (view: View) => view.world.nodes.map((node) => itemOfKey(view, node, 'H', {}));
+
+  it.each<readonly [string, readonly Action[], readonly Action[]]>([
+    ['Reconnect', [cut('n1', 'n2'), isolate('n1'), isolate('n3')], [heal('n1', 'n4', 'n5')]],
+    ['each click on a side of two', [apart], [isolate('n5'), heal('n5', 'n1'), isolate('n1'), heal('n1', 'n5')]],
+    ['Heal all', isolated, [{ type: 'heal', links: undefined }]],
+    ['a split', isolated, [split('n1 n2 n4', 'n3 n5')]],
+    ['a heal of one link', isolated, [heal('n2', 'n1'), cut('n1', 'n5')]],
+  ])('%s', (_, earlier, clicks) => {
+    const undoAfter = (before: View, [action, ...later]: readonly Action[]): View => {
+      if (action === undefined) return before;
+      const after = undoAfter(real(before, action), later);
+      const tag = { id: `undo ${after.eventCount}`, isUndo: true } as const;
+      const undone = inverseOf(before.world, action, 1).reduce((view, one) => reportParts(view, one, tag), after);
+      expect(buttons(undone)).toEqual(buttons(before));
+      return undone;
+    };
+    undoAfter(earlier.reduce(real, start(5)), clicks);
+  });
+});
+
+it('the part of a real node that falls silent during an Isolate belongs to it, although it names no command', () => {
+  const command = { id: 'isolate', action: isolate('n1') };
+  const links = linksBetween('n1', ['n2', 'n3', 'n4', 'n5']);
+  const answered = record(start(5), {
+    action: { type: 'cut', links: links.filter(({ from }) => from !== 'n3') },
+    command,
+  });
+  const view = record(answered, { action: { type: 'cut', links: [{ from: 'n3', to: 'n1' }] } });
+  expect(linksOf(reconnect(view, 'n1', real).world).cuts).toEqual([]);
+});
+
+it('a node that reports an unknown cut together with its part of an isolation adds only that cut', () => {
+  const links = ['n1', 'n2'].map((to) => ({ from: 'n3', to }));
+  const view = record(real(start(5), isolate('n1')), { action: { type: 'cut', links }, isInitial: true });
+  expect(linksOf(reconnect(view, 'n1', real).world).cuts).toEqual(['n3>n2']);
 });
 
 it('cuts that a node reports again after a reload change no isolation', () => {
