@@ -7,8 +7,9 @@ import { isStandstill } from '../../../../src/play/cluster-state/account.ts';
 import type { ViewContext } from '../../../../src/play/cluster-state/view-context.ts';
 import type { Run } from '../../../../src/core/run/run.ts';
 import { Timeline } from '../../../../src/core/timeline/timeline.ts';
+import { leaderOf } from '../../../../src/core/timeline/view/selectors.ts';
 import type { View } from '../../../../src/core/timeline/view/view.ts';
-import { campaign, copyAt, countLateElections, lacks, probe, tryToLose } from './continuation.ts';
+import { campaign, copyAt, countLateElections, electsAnother, lacks, probe, tryToLose } from './continuation.ts';
 import { checkState, Commits } from './check-state.ts';
 import { Coverage } from './coverage.ts';
 import { drawChurningRun, drawTangledRun } from './draw-tangled-run.ts';
@@ -86,6 +87,7 @@ export function checkRun(run: Run, findings: Findings, claims = claimant): reado
     checkCounts(sample, simulator);
     checkAdvice(sample);
     checkChance(sample);
+    if (isPlain(run, simulator)) checkMajorityElsewhere(sample);
   }
   return findings.falseClaims.slice(known);
 }
@@ -185,6 +187,12 @@ function checkProgress({ run, context, claims, judge, count }: Sample): void {
   for (const { leader, entry } of blocked) {
     judge('leader cannot commit it', (commits.get(leader) ?? 0) < entry.index, `${leader}, entry ${entry.index}`);
   }
+}
+
+function checkMajorityElsewhere({ run, context, claims, judge }: Sample): void {
+  const leader = leaderOf(context.view);
+  if (leader === undefined || !claims.hasMajorityElsewhere(context.view, leader)) return;
+  judge('majority elsewhere', electsAnother(copyAt(run, context.nowUs), leader), leader);
 }
 
 /** A count of copies or replies promises a commit, which holds only for an entry of the leader's own term (§5.4.2). */

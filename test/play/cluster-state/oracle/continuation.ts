@@ -149,3 +149,13 @@ export function countLateElections(simulator: Simulator): number {
   });
   return elections;
 }
+
+/** Returns true if another node becomes leader while nobody acts. */
+export function electsAnother(simulator: Simulator, leader: NodeId): boolean {
+  let isElected = false;
+  play(simulator, TIMEOUTS, (events) => {
+    isElected = events.some(({ actor, event }) => event.type === 'became-leader' && actor !== leader);
+    return isElected;
+  });
+  return isElected;
+}

@@ -8,6 +8,7 @@ import {
 import { tallyConfirmed } from '../../../../src/play/cluster-state/copies.ts';
 import { chanceOf } from '../../../../src/play/cluster-state/elections.ts';
 import { findLeases, findLeaseWait } from '../../../../src/play/cluster-state/leases.ts';
+import { hasMajorityElsewhere } from '../../../../src/play/cluster-state/majority-elsewhere.ts';
 import { findRemedy } from '../../../../src/play/cluster-state/remedy.ts';
 import { accountOfRequest } from '../../../../src/play/cluster-state/request.ts';
 import type { ViewContext } from '../../../../src/play/cluster-state/view-context.ts';
@@ -24,6 +25,7 @@ export const claimant = {
   findPendingChange,
   findRemedy,
   findUncommittedEntry,
+  hasMajorityElsewhere,
   tallyConfirmed,
 };
 
