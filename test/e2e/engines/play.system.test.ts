@@ -92,6 +92,20 @@ describeInEngines((open) => {
     await tab.expectNoErrors();
   });
 
+  it('a line that is typed outside the box arrives whole, also after a step and the space bar', async () => {
+    const tab = await open();
+    await tab.poll('globalThis.whitewater?.status().then(({ leader }) => leader !== undefined)').toBe(true);
+    await typeKeys(tab.driver, `.env=3${ENTER}`);
+    await tab.poll('document.body.innerText').toContain('“.” is a shortcut');
+    await typeKeys(tab.driver, `.env=3${ENTER}`);
+    await tab.script('document.activeElement.blur();');
+    await typeKeys(tab.driver, `$price=3${ENTER}`);
+    await tab.script('document.activeElement.blur();');
+    await typeKeys(tab.driver, `.. x=5${ENTER}`);
+    await tab.script('await whitewater.speed(20);');
+    await tab.expectKeys({ '.env': '3', $price: '3', x: '5' });
+  });
+
   it('the palette copies a link', async () => {
     const tab = await open();
     await tab.press('header button', /command|search/i);

@@ -17,6 +17,7 @@ const WITHIN_LINE = /^(?:Shift|Control|Alt|AltGraph|CapsLock|Backspace|Compose)$
  *
  * Some characters are shortcuts, and nothing tells `.env=3` from a step of the clock that `env=3` follows. Either guess could write
  * a key that was not meant. So what is typed directly after a shortcut is dropped with a notice, up to a click or a key such as Enter.
+ * The space bar directly after the shortcut plays the clock again, and what follows it is a line of its own.
  */
 export function useTypeToWrite(input: RefObject<HTMLInputElement | null>): void {
   const { notify } = useActions();
@@ -44,7 +45,7 @@ export function useTypeToWrite(input: RefObject<HTMLInputElement | null>): void 
       isDropping = true;
       notify(
         'info',
-        `“${shortcut}” is a shortcut, so what you type after it is ignored. Enter leads to the write box.`,
+        `“${shortcut}” is a shortcut, so what follows is ignored. Type it again in the write box: Enter leads there.`,
       );
     };
     const continueLine = (event: KeyboardEvent): void => {
@@ -55,7 +56,7 @@ export function useTypeToWrite(input: RefObject<HTMLInputElement | null>): void 
         drop(event);
         if (!isText) input.current?.focus();
       }
-      if (!isText) endLine();
+      if (!isText || (event.key === ' ' && !isDropping)) endLine();
     };
     const takeKey = (event: KeyboardEvent): void => {
       if (!isCharacter(event) || event.key === ' ' || isInField(event)) return;
