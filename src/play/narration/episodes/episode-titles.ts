@@ -44,8 +44,10 @@ export function titleOf(episode: Episode, source: Source): string {
   // An action already names a fault.
   const connections = episode.actions.length === 0 ? nameConnectionChanges(episode.connections) : undefined;
   const rivals = change.length === 0 ? nameRivalWrites(episode) : undefined;
+  const finding = change.length === 0 && connections === undefined ? namePageFinding(episode, source) : undefined;
   const events = joinInOrder([
     ...change,
+    ...at(episode.startedUs, finding),
     ...at(episode.connections[0]?.atUs ?? episode.startedUs, connections),
     ...(rivals === undefined ? nameRequests(episode) : at(episode.settledUs, rivals)),
   ]);
@@ -160,12 +162,15 @@ function addOtherChange(clause: Clause, episode: Episode, source: Source): reado
   return winners === undefined ? [members] : linkClauses(members, ', and ', winners);
 }
 
+/** An episode without a change can begin with something that only the page has noticed. */
+function namePageFinding({ silentNode, facts }: Episode, source: Source): Clause | undefined {
+  if (silentNode !== undefined) return plainClause(`the page lacks events of ${nameNode(source, silentNode)}`);
+  return listFacts(facts, 'open-links').length > 0 ? plainClause('the page finds open links') : undefined;
+}
+
 /** The title of an episode in which all parts are empty. */
 function nameUneventful(episode: Episode, source: Source): Clause {
-  const { silentNode, facts, firstIndex } = episode;
-  if (silentNode !== undefined) return plainClause(`the page lacks events of ${nameNode(source, silentNode)}`);
-  if (listFacts(facts, 'open-links').length > 0) return plainClause('the page finds open links');
-  if (firstIndex > 0) return nameElectionStart(episode, source) ?? plainClause('the cluster runs');
+  if (episode.firstIndex > 0) return nameElectionStart(episode, source) ?? plainClause('the cluster runs');
   // Other nodes than those of the simulator can have run long before their first event.
   const { origin, isPartial } = source.provenance;
   return plainClause(origin === 'simulator' && isPartial !== true ? 'the nodes start' : 'the recording begins');

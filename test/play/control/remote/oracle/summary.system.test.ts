@@ -89,7 +89,9 @@ it('an episode that begins with the end of a stream names the node', async () =>
   run.wait(6_000);
   const troubles = [{ type: 'silent', node: leader, fromMs, toMs: run.nowMs }] as const;
   const { page } = await watch({ run, faults: 'commands', troubles });
-  expect(page.report.episodes.map(({ title }) => title)).toContain(`The page lacks events of ${leader}`);
+  expect(page.report.episodes.map(({ title }) => title)).toContainEqual(
+    expect.stringMatching(`^The page lacks events of ${leader}; \\d+ writes are committed$`),
+  );
 });
 
 it('a report counts neither the opening of the page as lost contact, nor the old writes that a revived node applies', async () => {
