@@ -115,6 +115,10 @@ export class ClusterConnections {
     this.#connected.clear();
   }
 
+  get #statusTimeoutMs(): number {
+    return Math.max(STATUS_TIMEOUT_MS, this.#settings.attemptTimeoutMs);
+  }
+
   #findProblem(
     code: RaftStoreErrorCode,
     urls: readonly string[] = [...this.#endpoints.keys()],
@@ -158,11 +162,7 @@ export class ClusterConnections {
   }
 
   async #visit(endpoint: Endpoint): Promise<void> {
-    const status = await endpoint.get(
-      '/status',
-      statusSchema,
-      Math.max(STATUS_TIMEOUT_MS, this.#settings.attemptTimeoutMs),
-    );
+    const status = await endpoint.get('/status', statusSchema, this.#statusTimeoutMs);
     if (endpoint.isClosed) return;
     this.#members.learn(endpoint.url, status);
     this.#updateEndpoints();
@@ -181,6 +181,7 @@ export class ClusterConnections {
 
   /** The new socket replaces that of the endpoint only if it may do better, because all open requests are then sent again. */
   async #dial(endpoint: Endpoint, expected: NodeId): Promise<void> {
+    if (!endpoint.isClosed) await endpoint.checkAddress(this.#statusTimeoutMs);
     if (endpoint.isClosed || endpoint.dialled !== undefined) return;
     let node = expected;
     const socket: NodeSocket = new NodeSocket(endpoint.dialledUrl, this.#settings, {
@@ -193,6 +194,7 @@ export class ClusterConnections {
       },
     });
     endpoint.dialled = socket;
+    socket.opened.catch(() => endpoint.forgetAddress());
     await socket.opened.finally(() => (endpoint.dialled = undefined));
     const { identity } = socket;
     if (identity === undefined) {
@@ -246,6 +248,7 @@ export class ClusterConnections {
   #onClosed(endpoint: Endpoint, node: NodeId, socket: NodeSocket): void {
     if (endpoint.socket !== socket) return;
     endpoint.socket = undefined;
+    for (const other of this.#endpoints.values()) if (other.node === node) other.forgetAddress();
     if (this.#connected.get(node) !== endpoint) return;
     this.#connected.delete(node);
     this.listener?.onDisconnected(node);

@@ -26,7 +26,6 @@ export class Endpoint {
   readonly #settings: ClientSettings;
   #http: HttpClient;
   #dialledUrl: string;
-  #probe: HttpClient | undefined;
 
   constructor(url: string, settings: ClientSettings) {
     this.url = url;
@@ -63,12 +62,21 @@ export class Endpoint {
     throw new RaftStoreError('WHITEWATER_UNAVAILABLE', `${this.url} ${rest}`);
   }
 
+  /** Resolves when a socket may send the token to this address. */
+  checkAddress(timeoutMs: number): Promise<void> {
+    return this.#http.checkAddress(this.#dialledUrl, timeoutMs);
+  }
+
+  /** Call it when a socket has failed, because the node may return with TLS. */
+  forgetAddress(): void {
+    this.#http.forgetAddress(this.#dialledUrl);
+  }
+
   close(): void {
     this.isClosed = true;
     this.socket?.close();
     this.dialled?.close();
     this.#http.close();
-    this.#probe?.close();
   }
 
   #createHttp(): HttpClient {
@@ -91,29 +99,18 @@ export class Endpoint {
       this.hasTlsMismatch = false;
       return response;
     } catch (cause) {
-      const kind = cause instanceof NoResponseError ? cause.kind : undefined;
-      const mayNeedTls = kind === 'reset' && this.#settings.scheme === 'http' && this.node === undefined;
-      const needsTls = mayNeedTls && (await this.#answersTls());
-      this.hasTlsMismatch = needsTls || kind === 'no-tls' || kind === 'wrong-name';
+      const { kind, wasNeverSent } = cause instanceof NoResponseError ? cause : {};
+      // A loopback address gets its request without a check.
+      const mayNeedTls =
+        kind === 'reset' && wasNeverSent === false && this.#settings.scheme === 'http' && this.node === undefined;
+      const advice = mayNeedTls ? await this.#http.adviseTls(this.url) : undefined;
+      this.hasTlsMismatch = advice !== undefined || kind === 'needs-tls' || kind === 'no-tls' || kind === 'wrong-name';
       const message = joinSentences(
-        needsTls ? `${this.url} needs TLS. Use https, and name its CA certificate with tls.ca.` : errorMessage(cause),
+        advice ?? errorMessage(cause),
         kind === 'wrong-name' ? 'Behind a tunnel, give that name as tls.servername.' : undefined,
         tlsProblem,
       );
       throw new RaftStoreError('WHITEWATER_UNAVAILABLE', message, { cause });
-    }
-  }
-
-  /** A reset alone proves nothing, because a proxy without a node behind it resets too. The probe has no token. */
-  async #answersTls(): Promise<boolean> {
-    if (this.isClosed) return false;
-    this.#probe ??= new HttpClient({ urls: [this.url.replace('http', 'https')], keepAlive: false });
-    try {
-      await this.#probe.send({ method: 'GET', path: '/ready' });
-      return true;
-    } catch (error) {
-      const kind = error instanceof NoResponseError ? error.kind : undefined;
-      return kind !== undefined && kind !== 'reset' && kind !== 'no-tls';
     }
   }
 }

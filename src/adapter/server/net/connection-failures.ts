@@ -1,10 +1,13 @@
 type Failure = Error & { readonly code?: string };
 
 /** The failures of a connection that can come from a mistake in its TLS options. A server with TLS resets a client without it. */
-export type FailureKind = 'unknown-authority' | 'needs-certificate' | 'wrong-name' | 'wrong-time' | 'no-tls' | 'reset';
+type ErrorKind = 'unknown-authority' | 'needs-certificate' | 'wrong-name' | 'wrong-time' | 'no-tls' | 'reset';
 
-export function classifyFailure({ code = '', message }: Failure): FailureKind | undefined {
-  if (/^UNABLE_TO_|SELF_SIGNED/.test(code)) return 'unknown-authority';
+/** `needs-tls`: the address has `http`, but answers a TLS handshake. `silent`: the time limit of the request has passed. */
+export type FailureKind = ErrorKind | 'needs-tls' | 'silent';
+
+export function classifyFailure({ code = '', message }: Failure): ErrorKind | undefined {
+  if (/^UNABLE_TO_|SELF_SIGNED|^CERT_SIGNATURE_FAILURE$/.test(code)) return 'unknown-authority';
   if (/ALERT_(CERTIFICATE_REQUIRED|BAD_CERTIFICATE)/.test(code)) return 'needs-certificate';
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') return 'wrong-name';
   if (code === 'CERT_HAS_EXPIRED' || code === 'CERT_NOT_YET_VALID') return 'wrong-time';
@@ -13,11 +16,13 @@ export function classifyFailure({ code = '', message }: Failure): FailureKind | 
   return code === 'ECONNRESET' ? 'reset' : undefined;
 }
 
-/** `tlsPrefix` is the prefix of the options `ca`, `cert` and `key`. */
-export function describeFailure(url: string, error: Failure, tlsPrefix = '--'): string {
+/** `tlsPrefix` is the prefix of the options `ca`, `cert` and `key`. `hasAuthority`: the client has a `ca`. */
+export function describeFailure(url: string, error: Failure, tlsPrefix: string, hasAuthority: boolean): string {
   const code = error.code ?? error.message;
-  const clauses: Readonly<Record<FailureKind, string>> = {
-    'unknown-authority': `has a certificate of an unknown authority (${code}). Name its CA certificate with ${tlsPrefix}ca`,
+  const clauses: Readonly<Record<ErrorKind, string>> = {
+    'unknown-authority': hasAuthority
+      ? `has a certificate that the given authority did not sign (${code}). That authority is probably another cluster’s. Use the CA certificate of this cluster`
+      : `has a certificate of an unknown authority (${code}). Name its CA certificate with ${tlsPrefix}ca`,
     'needs-certificate': `accepts only clients with a certificate (${code}). Name it with ${tlsPrefix}cert and ${tlsPrefix}key`,
     'wrong-name': `has a certificate for another name (${code}). Use a name that the certificate lists`,
     'wrong-time': `has a certificate that is not valid now (${code}). Check the clock of this machine, or renew the certificate`,

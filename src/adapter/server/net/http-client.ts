@@ -6,6 +6,7 @@ import { tokenFor, type TokenSource } from '../../protocol/token-source.ts';
 import { problemTypeOf } from './problem.ts';
 import { classifyFailure, describeFailure, type FailureKind } from './connection-failures.ts';
 import { lookupHost } from './host-resolver.ts';
+import { PlainAddresses } from './plain-addresses.ts';
 import type { TlsCredentials } from '../config/tls-files.ts';
 import { isError } from '../../../core/base/errors.ts';
 
@@ -45,6 +46,7 @@ const CONNECT_TIMEOUT_MS = 2_000;
 /** If a node has not answered `/ready` after this time, the next one is asked too. */
 const NEXT_PROBE_MS = 250;
 const MAX_RESPONSE_BYTES = 2 ** 30;
+const TIMEOUT_MS = 10_000;
 
 export interface HttpRequest {
   readonly method: string;
@@ -84,18 +86,28 @@ export class NoResponseError extends Error {
   }
 }
 
-/** A client of the HTTP API. By default it tries the next URL only if a node has not received the request, or is no member of the cluster. */
+/**
+ * A client of the HTTP API. By default it tries the next URL only if a node has not received the request, or is no member of the cluster.
+ * It sends no token, key or value in clear to a node that has TLS: see {@link PlainAddresses}.
+ */
 export class HttpClient {
   readonly #options: HttpClientOptions;
   readonly #agents: { readonly http: HttpAgent; readonly https: HttpsAgent };
+  readonly #plain: PlainAddresses;
   /** The index of the URL that answered last. */
   #current = 0;
 
   constructor(options: HttpClientOptions) {
     this.#options = options;
-    const { keepAlive = true } = options;
+    const { keepAlive = true, tlsPrefix = '--' } = options;
     const settings = { keepAlive, lookup: lookupHost };
     this.#agents = { http: new HttpAgent(settings), https: new HttpsAgent({ ...settings, ...options.tls }) };
+    const ask = (url: string, timeoutMs: number): Promise<HttpResponse | NoResponseError> =>
+      this.#exchange(url, { method: 'GET', path: '/ready', timeoutMs }).catch((error: unknown) => {
+        if (error instanceof NoResponseError) return error;
+        throw error;
+      });
+    this.#plain = new PlainAddresses(ask, tlsPrefix);
   }
 
   /** The URL that answered last, or the first one. */
@@ -135,12 +147,29 @@ export class HttpClient {
         // `onBody` may have taken a part of the body already.
         const canRepeat = prefersReadyNode && request.method === 'GET' && request.onBody === undefined;
         if (!error.wasNeverSent && !canRepeat) throw error;
-        needsReadyNode ||= !error.wasNeverSent;
-        lastError = error;
+        needsReadyNode ||= !error.wasNeverSent || (prefersReadyNode && error.kind === 'silent');
+        // The need for TLS says more than another node that is down.
+        if (lastError.kind !== 'needs-tls' || !error.wasNeverSent) lastError = error;
       }
     }
     if (refusal !== undefined) return refusal;
     throw lastError;
+  }
+
+  /** Resolves when a token may go to this URL, also over another connection. Rejects with a {@link NoResponseError}. */
+  async checkAddress(url: string, timeoutMs: number): Promise<void> {
+    const refusal = this.#plain.needsCheck(url) ? await this.#plain.check(url, timeoutMs) : undefined;
+    if (refusal !== undefined) throw new NoResponseError(refusal.message, true, refusal.kind);
+  }
+
+  /** Call it when another connection to this URL has failed, so that the address is checked again. */
+  forgetAddress(url: string): void {
+    this.#plain.forget(url);
+  }
+
+  /** Returns the advice to use TLS, or undefined unless this `http` URL answers a TLS handshake. */
+  async adviseTls(url: string): Promise<string | undefined> {
+    return (await this.#plain.findTlsRefusal(url))?.message;
   }
 
   /**
@@ -178,7 +207,10 @@ export class HttpClient {
       const sent = this.#open(url, '/ready', { headers: {} });
       const timer = setTimeout(() => sent.destroy(), CONNECT_TIMEOUT_MS);
       let status: number | undefined;
-      sent.on('response', (response) => (status = response.resume().statusCode));
+      sent.on('response', (response) => {
+        status = response.resume().statusCode ?? 0;
+        this.#plain.learn(url, { status, headers: response.headers });
+      });
       sent.on('error', () => (status = undefined));
       sent.on('close', () => {
         clearTimeout(timer);
@@ -198,13 +230,27 @@ export class HttpClient {
     onLine: (line: string) => void,
     idleMs = 0,
   ): { readonly ended: Promise<void>; stop(): void } {
+    const stopping = new AbortController();
+    const ended = this.checkAddress(url, idleMs > 0 ? idleMs : TIMEOUT_MS).then(() =>
+      stopping.signal.aborted ? undefined : this.#readLines(url, path, onLine, idleMs, stopping.signal),
+    );
+    // A node that stops ends its streams without an error.
+    return { ended: ended.finally(() => this.#plain.forget(url)), stop: () => stopping.abort() };
+  }
+
+  #readLines(
+    url: string,
+    path: string,
+    onLine: (line: string) => void,
+    idleMs: number,
+    signal: AbortSignal,
+  ): Promise<void> {
     const sent = this.#open(url, path, { headers: this.#authorizationFor(url) });
     watchConnecting(sent, CONNECT_TIMEOUT_MS);
-    const ended = new Promise<void>((resolve, reject) => {
+    signal.addEventListener('abort', () => sent.destroy());
+    return new Promise<void>((resolve, reject) => {
       if (idleMs > 0) sent.setTimeout(idleMs, () => sent.destroy(new Error(`timeout after ${idleMs} ms`)));
-      sent.on('error', (error) =>
-        reject(new NoResponseError(describeFailure(url, error, this.#options.tlsPrefix), true)),
-      );
+      sent.on('error', (error) => reject(new NoResponseError(this.#describe(url, error), true)));
       sent.on('response', (response) => {
         if (response.statusCode !== 200) {
           response.resume();
@@ -227,7 +273,6 @@ export class HttpClient {
       });
       sent.end();
     });
-    return { ended, stop: () => sent.destroy() };
   }
 
   /** A field of a JSON object in a response body. Undefined if there is none. */
@@ -243,8 +288,13 @@ export class HttpClient {
   }
 
   close(): void {
+    this.#plain.close();
     this.#agents.http.destroy();
     this.#agents.https.destroy();
+  }
+
+  #describe(url: string, error: Error, tls: TlsOptions | undefined = this.#options.tls): string {
+    return describeFailure(url, error, this.#options.tlsPrefix ?? '--', tls?.ca !== undefined);
   }
 
   #authorizationFor(url: string): Readonly<Record<string, string>> {
@@ -262,14 +312,32 @@ export class HttpClient {
       ...options,
       headers: { ...options.headers },
       path: new URL(url).pathname.replace(/\/$/, '') + path,
+      // Node.js would send a password that is part of the URL.
+      ...(this.#plain.needsCheck(url) && { auth: undefined }),
     };
-    return url.startsWith('https:')
-      ? httpsRequest(url, { ...settings, agent: this.#agents.https })
-      : httpRequest(url, { ...settings, agent: this.#agents.http });
+    if (url.startsWith('https:')) return httpsRequest(url, { ...settings, agent: this.#agents.https });
+    const sent = httpRequest(url, { ...settings, agent: this.#agents.http });
+    const forget = (): void => this.#plain.forget(url);
+    sent.on('error', forget).on('response', (response) => response.on('error', forget));
+    // An idle client notices a restart of the node only by the end of a kept connection.
+    sent.on('socket', (socket) => socket.connecting && socket.once('free', () => socket.once('close', forget)));
+    return sent;
   }
 
-  #sendTo(url: string, request: HttpRequest): Promise<HttpResponse> {
-    const { method, path, headers, body, onBody, timeoutMs = this.#options.timeoutMs ?? 10_000 } = request;
+  async #sendTo(url: string, request: HttpRequest): Promise<HttpResponse> {
+    const { path, timeoutMs = this.#options.timeoutMs ?? TIMEOUT_MS } = request;
+    const headers = { ...request.headers, ...this.#authorizationFor(url) };
+    const isPublic = (path === '/health' || path === '/ready') && !('authorization' in headers);
+    const whole = { ...request, headers, timeoutMs };
+    if (isPublic || !this.#plain.needsCheck(url)) return this.#exchange(url, whole);
+    const startMs = performance.now();
+    await this.checkAddress(url, timeoutMs);
+    return this.#exchange(url, whole, performance.now() - startMs);
+  }
+
+  /** Sends the request as it is. `waitedMs` counts towards the time limit for the start of the response. */
+  #exchange(url: string, request: HttpRequest & { readonly timeoutMs: number }, waitedMs = 0): Promise<HttpResponse> {
+    const { method, path, headers, body, onBody, timeoutMs } = request;
     const {
       maxResponseBytes = MAX_RESPONSE_BYTES,
       connectTimeoutMs = CONNECT_TIMEOUT_MS,
@@ -280,22 +348,27 @@ export class HttpClient {
       const sent = this.#open(url, path, {
         ...request.tls,
         method,
-        headers: { ...headers, ...this.#authorizationFor(url), ...length },
+        headers: { ...headers, ...length },
       });
-      const timer = setTimeout(() => sent.destroy(new Error(`timeout after ${timeoutMs} ms`)), timeoutMs);
+      let isLate = false;
+      const timeOut = (): void => {
+        isLate = true;
+        sent.destroy(new Error(`timeout after ${timeoutMs} ms`));
+      };
+      let timer = setTimeout(timeOut, Math.max(1, timeoutMs - waitedMs));
       const hasConnected = watchConnecting(sent, Math.min(connectTimeoutMs, timeoutMs));
       const fail = (error: Error): void => {
         clearTimeout(timer);
-        const message = describeFailure(url, error, this.#options.tlsPrefix);
-        reject(new NoResponseError(message, !hasConnected(), classifyFailure(error)));
+        const kind = isLate && hasConnected() ? 'silent' : classifyFailure(error);
+        reject(new NoResponseError(this.#describe(url, error, request.tls), !hasConnected(), kind));
       };
       sent.on('error', fail);
       if (onDisconnected !== undefined) {
         sent.on('socket', (socket) => socket.connecting && socket.once('close', onDisconnected));
       }
       sent.on('response', (response) => {
+        clearTimeout(timer);
         if (onBody !== undefined && response.statusCode === 200) {
-          clearTimeout(timer);
           response.setTimeout(timeoutMs, () => response.destroy(new Error(`silent for ${timeoutMs} ms`)));
           const { statusCode: status, headers: received } = response;
           onBody(response).then(
@@ -308,7 +381,7 @@ export class HttpClient {
           );
           return;
         }
-        timer.refresh();
+        timer = setTimeout(timeOut, timeoutMs);
         const chunks: Buffer[] = [];
         let bytes = 0;
         response.on('data', (chunk: Buffer) => {

@@ -260,7 +260,7 @@ describe('A node with TLS and no token', () => {
     ).rejects.toMatchObject({ code: 'WHITEWATER_UNAUTHORIZED' });
     const options = { endpoints, tls: { ...own, ca: foreign.cert }, client: { deadlineMs: 300 } };
     await vi.waitFor(
-      () => expect(RaftClient.connect(options)).rejects.toThrow('Name its CA certificate with tls.ca.'),
+      () => expect(RaftClient.connect(options)).rejects.toThrow('That authority is probably another cluster’s.'),
       60_000,
     );
   });
