@@ -22,7 +22,8 @@ const DASHES_HINT = 'If it is not meant for whitewater, put "--" before it. Powe
 const COMMANDS_WITH_REPORTS = new Set(['open', 'check', 'export', 'analyze', 'dump', 'test', 'lab']);
 const sharingHelp = `
 Only you can read the files that this command creates, because they can hold keys, values or addresses. To share one with other users
-of this machine or with a web server, run chmod a+r on a copy in a folder that they can open.`;
+of this machine or with a web server, run chmod a+r on a copy in a folder that they can open. On Windows, the files inherit the
+permissions of their folder instead.`;
 
 /** Parses the arguments and runs the command. Returns the exit code. Throws only unexpected errors. */
 export async function runCommandLine(args: readonly string[], version: string, terminal: Terminal): Promise<number> {

@@ -7,7 +7,7 @@ import type { AddCommand } from '../../terminal/terminal.ts';
 const help = `
 Each host becomes one node: n1, n2 and so on. A host is an IP address or a name, with an optional port (default: ${DEFAULT_PORT}). A repeated host gets the next port.
 
-The file contains a new token and a new peer secret, so only you can read it. An existing file is never replaced.
+The file contains a new token and a new peer secret, so only you can read it. On Windows, it inherits the permissions of its folder instead. An existing file is never replaced.
 
 Unless all hosts are loopback addresses, it also contains a certificate authority, and the nodes use TLS.
 
