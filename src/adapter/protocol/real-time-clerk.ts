@@ -32,8 +32,8 @@ export class RealTimeClerk {
     return this.#clerk.pendingCount;
   }
 
-  /** `waitedUs` is the part of its deadline that has passed already. */
-  submit(requestId: string, operation: Operation, ownNumber?: OwnNumber, waitedUs = 0): void {
+  /** See {@link Clerk.submit}. */
+  submit(requestId: string, operation: Operation, ownNumber?: OwnNumber, waitedUs?: number): void {
     this.#timer ??= setInterval(() => this.#tick(), TICK_MS);
     this.#apply(this.#clerk.submit(this.#options.nowUs(), requestId, operation, ownNumber, waitedUs));
   }

@@ -131,7 +131,7 @@ const temporaryRefusals: ReadonlySet<unknown> = new Set<MembershipRefusal>([
  *
  * Up to 1,024 writes and 500 linearizable reads run at once, and 10,000 more of each can wait. Further ones fail with `WHITEWATER_UNAVAILABLE`.
  * Reads through the log count as writes here. Appends, and commands on longer values, have limits of their own. Fewer operations can wait if their keys
- * and values take more than a twentieth of the heap.
+ * and values take more than a twentieth of the heap. Keys with few or no waiting writes have further room, so that a busy key cannot keep them out.
  * The node shares the event loop with the program. If the program blocks it for an election timeout, the other nodes elect a new leader.
  * Checking and copying long values takes time too, so start at most about 10 MB of writes in one turn.
  */
@@ -314,7 +314,7 @@ export class RaftStore extends StoreMethods {
   }
 
   /** @internal */
-  protected async execute(operation: Operation, waitedMs: number): Promise<RequestOutcome> {
+  protected async execute(operation: Operation, waitedMs?: number): Promise<RequestOutcome> {
     const { node } = this.#server;
     const { removal } = node;
     if (removal !== undefined) return { type: 'failed', reason: removal };

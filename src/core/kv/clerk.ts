@@ -68,6 +68,11 @@ export interface ClerkConfig {
    * Default: false.
    */
   readonly renewsName?: boolean;
+  /**
+   * After a request has reached its deadline, the next one continues its search for the leader. Otherwise requests that have time for
+   * only a few attempts can all ask the same silent nodes. Default: false.
+   */
+  readonly resumesSearch?: boolean;
   /** The maximum number of requests that wait for an answer. Further ones are queued. */
   readonly maxInFlight?: number;
   /** The maximum number of queued requests. Further ones fail at once. */
@@ -220,18 +225,19 @@ export class Clerk {
   /**
    * Starts a request. A `requestId` that is still pending is ignored. The request fails at once if the operation exceeds a
    * limit or the queue is full. For `ownNumber` see {@link OwnNumber}. Only a host that does not rely on
-   * {@link nextDeadlineUs} may pass `waitedUs`, the part of the deadline that has passed already.
+   * {@link nextDeadlineUs} may pass `waitedUs`, the part of the deadline that has passed in the host's own queue.
+   * That queue has admitted the request, so the clerk's limit does not apply.
    */
   submit(
     nowUs: number,
     requestId: string,
     operation: Operation,
     ownNumber?: OwnNumber,
-    waitedUs = 0,
+    waitedUs?: number,
   ): readonly ClerkEffect[] {
     if (this.#pending.has(requestId)) return [];
     this.#emit({ type: 'request-submitted', requestId, operation });
-    const problem = checkOperation(operation) ?? this.#checkRoom();
+    const problem = checkOperation(operation) ?? (waitedUs === undefined ? this.#checkRoom() : undefined);
     if (problem !== undefined) {
       this.#emit({ type: 'request-ended', requestId, outcome: { type: 'failed', reason: problem } });
       return this.#takeEffects();
@@ -240,7 +246,7 @@ export class Clerk {
       requestId,
       this.#nextSequence++,
       operation,
-      nowUs + this.#config.deadlineUs - waitedUs,
+      nowUs + this.#config.deadlineUs - (waitedUs ?? 0),
       this.#config.readMode ?? 'log',
       ownNumber,
     );
@@ -353,7 +359,17 @@ export class Clerk {
   #onDeadline(nowUs: number, request: PendingRequest): void {
     const { pacer, deadlineUs, forwarding } = this.#config;
     pacer?.onTimeout(nowUs, request);
+    if (this.#config.resumesSearch === true) this.#resumeSearch(nowUs, request);
     this.#end(request, outcomeOfTimeout(request, deadlineUs, forwarding === true));
+  }
+
+  /** An attempt that the deadline cut short says little, so its node is asked again, unless it was silent for half a deadline. */
+  #resumeSearch(nowUs: number, { lastNode, progress }: PendingRequest): void {
+    if (lastNode === undefined) return;
+    const { attemptTimeoutUs, deadlineUs } = this.#config;
+    this.#selector.restartAt(lastNode);
+    const silentUs = progress.type === 'asked' ? nowUs - (progress.untilUs - attemptTimeoutUs) : 0;
+    if (silentUs >= deadlineUs / 2) this.#selector.onTimeout(lastNode);
   }
 
   #advance(nowUs: number, request: PendingRequest): void {
@@ -620,6 +636,13 @@ class NodeSelector {
   onTimeout(node: NodeId): void {
     this.#silent.add(node);
     this.onRefusal(node);
+  }
+
+  /** Without a known leader, new requests start at that node. Hints to nodes that were silent count again. */
+  restartAt(node: NodeId): void {
+    const place = Math.max(0, this.#nodes.indexOf(node));
+    this.#nodes = [...this.#nodes.slice(place), ...this.#nodes.slice(0, place)];
+    this.#silent.clear();
   }
 
   setLeader(node: NodeId): void {

@@ -110,7 +110,7 @@ export class RaftClient extends StoreMethods {
   }
 
   /** @internal */
-  protected execute(operation: Operation, waitedMs: number): Promise<RequestOutcome> {
+  protected execute(operation: Operation, waitedMs?: number): Promise<RequestOutcome> {
     return this.#clerk.submit(operation, undefined, waitedMs);
   }
 

@@ -31,7 +31,10 @@ export interface CheckedRange {
 /** The reads and writes that {@link RaftStore} and {@link RaftClient} share. */
 export abstract class StoreMethods {
   readonly #extraOptions = new ExtraOptions();
-  readonly #writes = new WriteOrder((operation, waitedMs) => this.execute(operation, waitedMs));
+  readonly #writes = new WriteOrder(
+    (operation, waitedMs) => this.execute(operation, waitedMs),
+    (operation, held) => this.findOverload(operation, held),
+  );
 
   /** Reads a key. Resolves to undefined if it is absent. `mode` is the consistency of this read. */
   async get(key: string, mode?: ReadMode): Promise<string | undefined> {
@@ -99,10 +102,10 @@ export abstract class StoreMethods {
   /** @internal Throws if no more operations are accepted. */
   protected abstract requireOpen(): void;
 
-  /** @internal Gets only valid operations. `waitedMs` is the part of the deadline that has passed already. */
-  protected abstract execute(operation: Operation, waitedMs: number): Promise<RequestOutcome>;
+  /** @internal Gets only valid operations. A write that was held has `waitedMs`, the part of its deadline that has passed. */
+  protected abstract execute(operation: Operation, waitedMs?: number): Promise<RequestOutcome>;
 
-  /** @internal Says why there is no room for a further write. */
+  /** @internal Says why there is no room to hold a further write. */
   protected abstract findOverload(operation: Operation, held: HeldWrites): string | undefined;
 
   /** @internal Resolves when all writes have an outcome, also those that still wait for an earlier one. */
@@ -129,7 +132,7 @@ export abstract class StoreMethods {
     if (invalid !== undefined) throw invalidArgument(invalid);
     const { type } = operation;
     if (type !== 'get') this.#extraOptions.check(type === 'compare-and-set' ? 'cas' : type, extra);
-    const outcome = await (type === 'get' ? this.execute(operation, 0) : this.#write(operation));
+    const outcome = await (type === 'get' ? this.execute(operation) : this.#writes.submit(operation));
     if (outcome.type !== 'committed') {
       const error = this.errorOf(outcome);
       // A refusal can come at once. A caller that retries without a pause would then block the event loop.
@@ -139,14 +142,6 @@ export abstract class StoreMethods {
     const { result } = outcome;
     if (result.type !== 'refused' && result.type !== 'expired') return result;
     throw new RaftStoreError('WHITEWATER_REFUSED', result.message);
-  }
-
-  #write(operation: Operation): Promise<RequestOutcome> {
-    const writes = this.#writes;
-    // `execute` checks the limits too, but knows no held writes.
-    const reason =
-      writes.characters > 0 || writes.isBusy(operation.key) ? this.findOverload(operation, writes) : undefined;
-    return reason === undefined ? writes.submit(operation) : Promise.resolve({ type: 'failed', reason });
   }
 }
 

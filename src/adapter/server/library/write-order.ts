@@ -5,8 +5,11 @@ import type { Operation } from '../../../core/kv/command.ts';
 import type { HeldWrites } from '../node/async-client.ts';
 import { countOperationCharacters } from '../node/text-size.ts';
 
-/** `waitedMs` is the part of the write's deadline that has passed already. */
-type Execute = (operation: Operation, waitedMs: number) => Promise<RequestOutcome>;
+/** A write that was held has `waitedMs`, the part of its deadline that has passed. */
+type Execute = (operation: Operation, waitedMs?: number) => Promise<RequestOutcome>;
+
+/** Says why there is no room to hold a further write. */
+type FindOverload = (operation: Operation, held: HeldWrites) => string | undefined;
 
 interface HeldWrite {
   readonly operation: Operation;
@@ -19,6 +22,8 @@ interface HeldWrite {
 interface KeyQueue {
   first?: HeldWrite | undefined;
   last?: HeldWrite;
+  count: number;
+  characters: number;
   succeededMs: number;
 }
 
@@ -31,41 +36,36 @@ interface KeyQueue {
  * A deadline counts from the call or from the last success on the key, so a long queue does not time out while it advances. Held writes
  * need no timers, because the write in progress has the earliest deadline.
  */
-export class WriteOrder implements HeldWrites {
-  characters = 0;
+export class WriteOrder {
+  #characters = 0;
   readonly #counts: Record<RequestSize, number> = { tiny: 0, medium: 0, long: 0, 'long-result': 0 };
   readonly #execute: Execute;
+  readonly #findOverload: FindOverload;
   /** By the key of each write in progress. */
   readonly #queues = new TransientMap<string, KeyQueue>();
   #endIdleWait: (() => void) | undefined;
 
-  constructor(execute: Execute) {
+  constructor(execute: Execute, findOverload: FindOverload) {
     this.#execute = execute;
-  }
-
-  countLike(operation: Operation): number {
-    return this.#counts[sizeOf(operation)];
-  }
-
-  /** Returns true if a write to that key would wait. */
-  isBusy(key: string): boolean {
-    return this.#queues.has(key);
+    this.#findOverload = findOverload;
   }
 
   submit(operation: Operation): Promise<RequestOutcome> {
     const queue = this.#queues.get(operation.key);
     if (queue === undefined) {
-      const own = { succeededMs: 0 };
+      const own = { count: 0, characters: 0, succeededMs: 0 };
       this.#queues.set(operation.key, own);
-      return this.#start(own, operation, 0);
+      return this.#start(own, operation);
     }
+    const countOfSize = this.#counts[sizeOf(operation)];
+    const reason = this.#findOverload(operation, { countOfSize, characters: this.#characters, ofKey: queue });
+    if (reason !== undefined) return Promise.resolve({ type: 'failed', reason });
     return new Promise((resolve) => {
       const held = { operation, calledMs: performance.now(), resolve };
       if (queue.first === undefined || queue.last === undefined) queue.first = held;
       else queue.last.next = held;
       queue.last = held;
-      this.#counts[sizeOf(operation)] += 1;
-      this.characters += countOperationCharacters(operation);
+      this.#count(queue, operation, 1);
     });
   }
 
@@ -74,7 +74,15 @@ export class WriteOrder implements HeldWrites {
     if (this.#queues.size > 0) await new Promise<void>((resolve) => (this.#endIdleWait = resolve));
   }
 
-  #start(queue: KeyQueue, operation: Operation, waitedMs: number): Promise<RequestOutcome> {
+  #count(queue: KeyQueue, operation: Operation, change: 1 | -1): void {
+    const characters = change * countOperationCharacters(operation);
+    this.#counts[sizeOf(operation)] += change;
+    this.#characters += characters;
+    queue.count += change;
+    queue.characters += characters;
+  }
+
+  #start(queue: KeyQueue, operation: Operation, waitedMs?: number): Promise<RequestOutcome> {
     const outcome = this.#execute(operation, waitedMs);
     outcome.then(
       ({ type }) => this.#startNext(queue, operation.key, type === 'committed'),
@@ -93,8 +101,7 @@ export class WriteOrder implements HeldWrites {
     const nowMs = performance.now();
     if (hasSucceeded) queue.succeededMs = nowMs;
     queue.first = held.next;
-    this.#counts[sizeOf(held.operation)] -= 1;
-    this.characters -= countOperationCharacters(held.operation);
+    this.#count(queue, held.operation, -1);
     held.resolve(this.#start(queue, held.operation, nowMs - Math.max(held.calledMs, queue.succeededMs)));
   }
 }

@@ -60,9 +60,17 @@ const MAX_RELEASE_WAIT_MS = 500;
 /** Short requests have more room, so that a bulk load cannot keep them out. */
 const SHORT_REQUEST_FACTOR = 1.25;
 
-const TOO_MUCH_DATA = 'Too much data waits for the cluster. Try again later.';
+/** Few writes wait for a key while they take less than this share of each limit. */
+const FEW_WRITES_SHARE = 0.01;
+/** Such a key has this much more room, so that busy keys cannot keep it out. */
+const FEW_WRITES_FACTOR = 2;
 
-interface AsyncClientOptions extends Omit<RealTimeClerkOptions, 'nowUs' | 'onEvent' | 'send' | 'opensSession'> {
+const TOO_MUCH_DATA = 'Too much data waits for the cluster';
+
+interface AsyncClientOptions extends Omit<
+  RealTimeClerkOptions,
+  'nowUs' | 'onEvent' | 'send' | 'opensSession' | 'resumesSearch'
+> {
   /** Must pass replies, if any come, to {@link AsyncClient.handleReply}. */
   readonly send: (to: NodeId, message: ClientRequest | ClientRead) => void;
   /** A message to a node for which this returns false is not sent. Default: always true. */
@@ -73,11 +81,13 @@ interface AsyncClientOptions extends Omit<RealTimeClerkOptions, 'nowUs' | 'onEve
   readonly valueLength?: (key: string) => number;
 }
 
-/** The writes that wait outside an {@link AsyncClient} for an earlier write to their key. */
+/** The writes that wait outside an {@link AsyncClient} for an earlier write to their key, as a new write finds them. */
 export interface HeldWrites {
+  /** How many have the size of the new write. */
+  readonly countOfSize: number;
   readonly characters: number;
-  /** How many of them have the size of that write. */
-  countLike(operation: Operation): number;
+  /** Those with the key of the new write. */
+  readonly ofKey: { readonly count: number; readonly characters: number };
 }
 
 /** A clerk in real time whose requests are promises. */
@@ -110,6 +120,7 @@ export class AsyncClient {
     this.#valueLength = options.valueLength ?? (() => 0);
     const clerkOptions: RealTimeClerkOptions = {
       ...options,
+      resumesSearch: true,
       nowUs: () => performance.now() * 1_000,
       send: (to, message) => {
         if (options.canSend?.(to) === false) return false;
@@ -143,29 +154,45 @@ export class AsyncClient {
     return this.#pending.size;
   }
 
-  /** Says why there is no room for a further write, if the held ones count too. */
+  /**
+   * Says why there is no room to hold a further write.
+   *
+   * Held and pending writes share the limits. Busy keys can fill them, but the room beyond them is only for keys with few held writes.
+   * A write that need not be held meets only the check of {@link AsyncClient.submit}, which counts no held ones. So a busy key causes no
+   * refusal for either, and all writes together stay within three times the limits.
+   */
   findOverload(operation: Operation, held: HeldWrites): string | undefined {
-    if (this.#hasTooMuchData(countOperationCharacters(operation), held.characters)) return TOO_MUCH_DATA;
-    const count = this.#clerks[this.#classify(operation)].pendingCount + held.countLike(operation);
-    return count < this.#maxPending
-      ? undefined
-      : `Too many requests at once: ${count} writes wait, which is the limit.`;
+    const { ofKey } = held;
+    const share = Math.max(ofKey.count / this.#maxPending, ofKey.characters / MAX_WAITING_CHARACTERS);
+    const factor = share < FEW_WRITES_SHARE ? FEW_WRITES_FACTOR : 1;
+    const count = this.#clerks[this.#classify(operation)].pendingCount + held.countOfSize;
+    const maxCharacters = factor * maxCharactersBefore(countOperationCharacters(operation));
+    const hasTooMuchData = this.#pendingCharacters + held.characters >= maxCharacters;
+    if (!hasTooMuchData && count < factor * this.#maxPending) return undefined;
+    const problem = hasTooMuchData ? TOO_MUCH_DATA : 'Too many requests at once';
+    const writes = ofKey.count === 0 ? 'a write' : `${ofKey.count + 1} writes`;
+    return `${problem}, including ${writes} to the key ${JSON.stringify(operation.key)}. Try again later.`;
   }
 
   /**
-   * Never rejects. A repeated own number shares the outcome of the pending request. `notBefore` must be a number. `waitedMs` is the part
-   * of its deadline that has passed already.
+   * Never rejects. A repeated own number shares the outcome of the pending request. `notBefore` must be a number.
+   *
+   * A write that was held has `waitedMs`, the part of its deadline that has passed. {@link AsyncClient.findOverload} has admitted it, so
+   * no limit refuses it now. But it needs half of its deadline. After an outage, each write to a busy key would otherwise have only the
+   * time between two calls, which can be too short for any to succeed.
    */
-  submit(operation: Operation, ownNumber?: OwnNumber, waitedMs = 0): Promise<RequestOutcome> {
-    if (waitedMs * 1_000 >= this.#deadlineUs) return Promise.resolve(waitedTooLong);
+  submit(operation: Operation, ownNumber?: OwnNumber, waitedMs?: number): Promise<RequestOutcome> {
+    const waitedUs = waitedMs === undefined ? undefined : waitedMs * 1_000;
+    if (waitedUs !== undefined && waitedUs > this.#deadlineUs / 2) return Promise.resolve(waitedTooLong);
     // The id of an own number is the same in all clients. Other ids must be unique, hence the two separators.
     const requestId = ownNumber === undefined ? this.#createRequestId() : `${ownNumber.client}#${ownNumber.sequence}`;
     return new Promise((resolve) => {
       const pending = this.#pending.get(requestId);
       const characters = countOperationCharacters(operation);
       const kind = this.#classify(operation);
-      const isFull = kind !== 'stale' && this.#hasTooMuchData(characters, 0);
-      const refusal = this.#refusal ?? (isFull ? TOO_MUCH_DATA : undefined);
+      const isFull =
+        kind !== 'stale' && waitedUs === undefined && this.#pendingCharacters >= maxCharactersBefore(characters);
+      const refusal = this.#refusal ?? (isFull ? `${TOO_MUCH_DATA}. Try again later.` : undefined);
       if (refusal !== undefined) {
         // The request that this one repeats may still be applied.
         const type = pending === undefined ? 'failed' : 'unknown';
@@ -189,7 +216,7 @@ export class AsyncClient {
         characters,
         resolvers: [resolve],
       });
-      clerk.submit(requestId, operation, ownNumber, waitedMs * 1_000);
+      clerk.submit(requestId, operation, ownNumber, waitedUs);
     });
   }
 
@@ -236,11 +263,6 @@ export class AsyncClient {
       this.#answer(request, request.isRead || request.sentTo === undefined ? closedUnchanged : closedUnknown);
     }
     this.#pending.clear();
-  }
-
-  #hasTooMuchData(characters: number, heldCharacters: number): boolean {
-    const factor = characters > MAX_SHORT_CHARACTERS ? 1 : SHORT_REQUEST_FACTOR;
-    return this.#pendingCharacters + heldCharacters >= MAX_WAITING_CHARACTERS * factor;
   }
 
   #answer({ resolvers }: PendingRequest, outcome: RequestOutcome): void {
@@ -295,6 +317,11 @@ export class AsyncClient {
     if (mode === 'log') return classifyOperation(operation, this.#valueLength);
     return mode === 'stale' ? mode : 'read';
   }
+}
+
+/** A request with that many characters is refused if this many wait already. */
+function maxCharactersBefore(characters: number): number {
+  return MAX_WAITING_CHARACTERS * (characters > MAX_SHORT_CHARACTERS ? 1 : SHORT_REQUEST_FACTOR);
 }
 
 interface LocalClientOptions {
