@@ -158,7 +158,7 @@ export class JoinHandler {
         ? 'slow'
         : undefined;
     const answer = mayDial(this.#ownHost, address)
-      ? await client.send({ method: 'GET', path: '/health' }).then(({ status }) => status, readFailure)
+      ? await client.send({ method: 'GET', path: '/health', isPublic: true }).then(({ status }) => status, readFailure)
       : undefined;
     client.close();
     const hasParent = (): boolean => this.#machine.mesh.find(place.id) !== undefined;
@@ -254,7 +254,7 @@ async function acceptsConnection(ownHost: string, address: string): Promise<bool
   if (!mayDial(ownHost, address)) return false;
   const client = new HttpClient({ urls: [`http://${address}`], timeoutMs: REACH_TIMEOUT_MS, keepAlive: false });
   return client
-    .send({ method: 'HEAD', path: MACHINE_PATH })
+    .send({ method: 'HEAD', path: MACHINE_PATH, isPublic: true })
     .then(
       ({ status }) => status === 204,
       (error: unknown) => error instanceof NoResponseError && !error.wasNeverSent,

@@ -415,7 +415,7 @@ export class Machine implements HostedMachine {
     const answers = await Promise.all(
       nodes.map(({ address }) =>
         new HttpClient({ urls: [`http://${address}`], timeoutMs: CHECK_MS, keepAlive: false })
-          .send({ method: 'GET', path: '/ready' })
+          .send({ method: 'GET', path: '/ready', isPublic: true })
           .catch(() => undefined),
       ),
     );

@@ -1,3 +1,6 @@
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import {
   type Guest,
@@ -14,6 +17,7 @@ import { Seating } from '../../../src/adapter/hosted/seating.ts';
 import { createMachineKey, isSigned, signPart } from '../../../src/adapter/hosted/signatures.ts';
 import { HttpClient, type HttpResponse, NoResponseError } from '../../../src/adapter/server/net/http-client.ts';
 import { deriveTabKey } from '../../../src/adapter/server/node/tab-key.ts';
+import { localAddresses } from '../../support/localhost.ts';
 import { createSavedHost } from './saved-host.ts';
 
 const RELEASE = '1.0.0';
@@ -136,6 +140,28 @@ it.each([
   vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 5_000));
   await expect(joins.enrol(placeOf(), RELEASE, signal)).rejects.toThrow(words);
 });
+
+it.runIf(localAddresses.includes('::1'))(
+  'A busy machine at a remote address is not said to have a firewall',
+  async () => {
+    const { joins } = startHost([laptop], { hasParent: false });
+    vi.spyOn(HttpClient.prototype, 'send').mockRestore();
+    // Its node answers, and its parent stays silent until the time is up.
+    const guest = createServer(({ url }, response) => (url === '/health' ? response.end() : vi.runOnlyPendingTimers()));
+    await once(guest.listen(0, '127.0.0.1'), 'listening');
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    onTestFinished(() => {
+      vi.useRealTimers();
+      guest.close().closeAllConnections();
+    });
+    let nowMs = 0;
+    vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += 5_000));
+    // A client takes it for the address of another machine, but its traffic stays on this one.
+    const address = `[::ffff:7f00:1]:${(guest.address() as AddressInfo).port}`;
+    const place = placeOf({ address, nodes: [{ id: 'n2', address }] });
+    await expect(joins.enrol(place, RELEASE, signal)).rejects.toThrow('answers too slowly');
+  },
+);
 
 describe('A host that has stopped further joins', () => {
   it.each(['member', 'left'] as const)(

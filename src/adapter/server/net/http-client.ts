@@ -53,6 +53,8 @@ export interface HttpRequest {
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string | Buffer;
+  /** It holds no key or value. Without a token, it then goes to a plain address that has not been checked. */
+  readonly isPublic?: boolean;
   /** Replaces the time limit of the client. */
   readonly timeoutMs?: number;
   /** For a client that has no `tls`. A connection is reused only for the same options. */
@@ -325,9 +327,9 @@ export class HttpClient {
   }
 
   async #sendTo(url: string, request: HttpRequest): Promise<HttpResponse> {
-    const { path, timeoutMs = this.#options.timeoutMs ?? TIMEOUT_MS } = request;
+    const { timeoutMs = this.#options.timeoutMs ?? TIMEOUT_MS } = request;
     const headers = { ...request.headers, ...this.#authorizationFor(url) };
-    const isPublic = (path === '/health' || path === '/ready') && !('authorization' in headers);
+    const isPublic = request.isPublic === true && !('authorization' in headers);
     const whole = { ...request, headers, timeoutMs };
     if (isPublic || !this.#plain.needsCheck(url)) return this.#exchange(url, whole);
     const startMs = performance.now();
