@@ -148,7 +148,7 @@ export class Simulator {
   }
 
   /**
-   * Performs each action at its time, and lets time pass until `untilUs`. Yields after at most `sliceUs` of virtual time, so that
+   * Performs each action at its time, and lets time pass until `untilUs`. Yields at most `sliceUs` after an event, so that
    * the caller can take the events. Those of the last actions may come after the last yield.
    */
   *replay({ actions, untilUs }: Pick<Run, 'actions' | 'untilUs'>, sliceUs: number): Generator<void, void, void> {
@@ -161,7 +161,8 @@ export class Simulator {
 
   *#advanceInSlices(untilUs: number, sliceUs: number): Generator<void, void, void> {
     while (this.#nowUs < untilUs) {
-      this.advance(Math.min(untilUs, this.#nowUs + sliceUs));
+      // A year in which all nodes are down would have millions of empty slices.
+      this.advance(Math.min(untilUs, Math.max(this.#nowUs, this.nextDueUs()) + sliceUs));
       yield;
     }
   }
