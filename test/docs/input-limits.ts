@@ -21,7 +21,7 @@ import { MAX_ACTIONS, MAX_ACTIONS_IN_ALL, MAX_RUN_BYTES, MAX_RUN_US } from '../.
 import { MAX_EDITED_BYTES, MAX_SOURCE_BYTES } from '../../src/exam/core/program/source-limits.ts';
 import { MAX_LINE_BYTES, MAX_LINES } from '../../src/inspect/read/logs/scan-log.ts';
 import { MAX_ARCHIVE_LEVELS, MAX_UNPACKED_BYTES } from '../../src/inspect/read/unpack.ts';
-import { MAX_WAIT_MS } from '../../src/learn/stories/scenario-line.ts';
+import { MAX_STORY_US, MAX_WAIT_MS } from '../../src/learn/stories/scenario-line.ts';
 import { MAX_STORY_BYTES } from '../../src/learn/stories/story-file.ts';
 import { MAX_TEXT_LENGTH } from '../../src/learn/typed-logs/read-logs.ts';
 import {
@@ -42,8 +42,8 @@ export const inputLimits: readonly (readonly [string, string])[] = [
   ['A run', `${size(MAX_RUN_BYTES)}, ${countOf(MAX_ACTIONS_IN_ALL)} actions, ${MAX_NODES} nodes`],
   ['Your actions in one run on the page', `${size(MAX_ACTION_BYTES)}, ${countOf(MAX_ACTIONS)} actions`],
   [
-    'The length of a run, a story, a challenge, or a simulated timeline',
-    `${MAX_RUN_US / 86_400_000_000} virtual days, also for \`wait\` and \`advanceTo\``,
+    'The length of a run',
+    `${MAX_RUN_US / 86_400_000_000} virtual days, also for \`advanceTo\`. A timeline has no limit of time`,
   ],
   ['A link', `${characters(MAX_READ_LENGTH)} that unpack to ${size(MAX_LINKED_BYTES)}`],
   ['The timeline in a report', size(MAX_REPORT_TIMELINE_BYTES)],
@@ -51,7 +51,7 @@ export const inputLimits: readonly (readonly [string, string])[] = [
   ['A history of clients', `${size(MAX_HISTORY_BYTES)}, ${countOf(MAX_HISTORY_OPERATIONS)} operations`],
   [
     '[A story or a challenge](../learn/stories.md#limits)',
-    `${size(MAX_STORY_BYTES)}, ${countOf(MAX_WAIT_MS)} ms for one \`wait\``,
+    `${size(MAX_STORY_BYTES)}, ${MAX_STORY_US / 86_400_000_000} virtual days, ${countOf(MAX_WAIT_MS)} ms for one \`wait\``,
   ],
   [
     '[A list of homework links](../learn/challenges.md#mark-links)',

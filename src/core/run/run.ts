@@ -14,10 +14,10 @@ export const MAX_ACTIONS_IN_ALL = 110_000;
 /** The limit for a run file, bytes in UTF-8. */
 export const MAX_RUN_BYTES = 64 * 1024 * 1024;
 
-/** The latest moment of a run, virtual microseconds. A few bytes can describe years, whose replay would never end. */
-export const MAX_RUN_US = 7 * 24 * 3_600_000_000;
+/** The latest moment of a run, virtual microseconds. A few bytes can describe centuries. A page at speed 20 takes 18 days to get here. */
+export const MAX_RUN_US = 365 * 24 * 3_600_000_000;
 /** {@link MAX_RUN_US} in a sentence. */
-export const RUN_TIME_LIMIT = 'the limit of one virtual week';
+export const RUN_TIME_LIMIT = 'the limit of one virtual year';
 
 /** The largest seed: seeds are whole numbers from 0. */
 export const MAX_SEED = 2 ** 32 - 1;

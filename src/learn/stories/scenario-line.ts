@@ -16,6 +16,11 @@ import { parseCondition } from '../conditions/parse-condition.ts';
 /** The longest `wait`, virtual milliseconds. */
 export const MAX_WAIT_MS = 3_600_000;
 
+/** The latest moment of a story or a challenge, virtual microseconds. */
+export const MAX_STORY_US = 7 * 24 * 3_600_000_000;
+/** {@link MAX_STORY_US} in a sentence. */
+export const STORY_TIME_LIMIT = 'the limit of one virtual week';
+
 /**
  * A line of a scenario or a story.
  *

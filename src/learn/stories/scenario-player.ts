@@ -5,7 +5,7 @@ import type { TimelineEvent } from '../../core/timeline/events/event.ts';
 import { completeAction, planDeliverAll } from '../../core/run-input/moves.ts';
 import { cannotStart, unknownNode } from '../../core/run-input/validate-action.ts';
 import { fold, initialView } from '../../core/timeline/view/fold.ts';
-import { MAX_RUN_US, type Run, RUN_TIME_LIMIT, RUN_VERSION } from '../../core/run/run.ts';
+import { type Run, RUN_VERSION } from '../../core/run/run.ts';
 import { leaderOf } from '../../core/timeline/view/selectors.ts';
 import type { View } from '../../core/timeline/view/view.ts';
 import { RequestIds } from '../../play/control/run/action-log.ts';
@@ -14,7 +14,13 @@ import { evaluate } from '../conditions/evaluate.ts';
 import type { Finding } from '../conditions/evidence.ts';
 import { History } from '../conditions/history.ts';
 import { parseCondition } from '../conditions/parse-condition.ts';
-import { parseScenarioCommand, parseScenarioLine, type ScenarioLine } from './scenario-line.ts';
+import {
+  MAX_STORY_US,
+  parseScenarioCommand,
+  parseScenarioLine,
+  type ScenarioLine,
+  STORY_TIME_LIMIT,
+} from './scenario-line.ts';
 import { describeUnforced, type Difference, planInStory, type StoryPlan } from './story-exceptions.ts';
 
 /** How long an `until` may take, in virtual microseconds. */
@@ -214,7 +220,7 @@ export class ScenarioPlayer {
     this.#startEvents ??= this.#eventCount;
     // A move ends with an idle microsecond, so the next one has the same moment as on the page.
     if (atUs === this.#moveEndUs) return atUs - 1;
-    this.#simulator.advance(Math.min(atUs + 1, MAX_RUN_US));
+    this.#simulator.advance(Math.min(atUs + 1, MAX_STORY_US));
     this.#updateView();
     return atUs;
   }
@@ -303,7 +309,7 @@ export class ScenarioPlayer {
 
   /** Returns the new events. */
   #updateView(): readonly TimelineEvent[] {
-    if (this.#simulator.nowUs > MAX_RUN_US) throw new Error(`The story lasts longer than ${RUN_TIME_LIMIT}.`);
+    if (this.#simulator.nowUs > MAX_STORY_US) throw new Error(`The story lasts longer than ${STORY_TIME_LIMIT}.`);
     const events = this.#simulator.takeEvents();
     this.#eventCount += events.length;
     for (const event of events) this.#kept.push(event);

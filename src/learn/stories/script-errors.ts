@@ -1,8 +1,7 @@
 import type { World } from '../../core/run/world.ts';
 import type { TextLine } from '../../core/yaml/yaml-file.ts';
 import { parseCondition } from '../conditions/parse-condition.ts';
-import { parseScenarioCommand, parseScenarioLine } from './scenario-line.ts';
-import { MAX_RUN_US, RUN_TIME_LIMIT } from '../../core/run/run.ts';
+import { MAX_STORY_US, parseScenarioCommand, parseScenarioLine, STORY_TIME_LIMIT } from './scenario-line.ts';
 
 /** The content of one part of a story. */
 export interface Script {
@@ -27,9 +26,9 @@ export function findScriptErrors(scripts: readonly Script[], world: World | unde
   const checkLine = (text: string): string | undefined => {
     const line = parseScenarioLine(text);
     if ('error' in line) return line.error;
-    if ((line.type === 'wait' || line.type === 'advance') && waitedUs <= MAX_RUN_US) {
+    if ((line.type === 'wait' || line.type === 'advance') && waitedUs <= MAX_STORY_US) {
       waitedUs += Math.round(line.ms * 1_000);
-      if (waitedUs > MAX_RUN_US) return `The waits up to this line add up to more than ${RUN_TIME_LIMIT}.`;
+      if (waitedUs > MAX_STORY_US) return `The waits up to this line add up to more than ${STORY_TIME_LIMIT}.`;
     }
     if (line.type === 'until') return checkCondition(line.condition);
     if (line.type === 'action' && ['start-node', 'set-regions'].includes(line.action.type)) nodes = undefined;

@@ -173,7 +173,6 @@ function drawGantt({ chronicle, episodes }: Report, excerpt: Excerpt): string {
   const timeOf = (atUs: number): string => clockTimeOf(placeOf(Math.min(Math.max(atUs, fromUs), toUs)));
   const every = Math.ceil(moves.length / MAX_BARS);
   const counted = moves.filter(({ number }) => number > 0 && number % every === 0);
-  const timeFormat = toUs < 60_000_000 ? '%-S.%L s' : toUs < 3_600_000_000 ? '%-M:%S min' : '%-H:%M h';
   interface Bar {
     readonly name: string;
     readonly tag: string;
@@ -202,7 +201,7 @@ function drawGantt({ chronicle, episodes }: Report, excerpt: Excerpt): string {
     '---\ndisplayMode: compact\n---\ngantt',
     '  dateFormat YYYY-MM-DDTHH:mm:ss.SSS',
     // Moves are spaced evenly, so times on the axis would be wrong. A row counts the moves.
-    `  axisFormat ${moves.length === 0 ? timeFormat : '.'}`,
+    `  axisFormat ${moves.length === 0 ? axisFormatOf(toUs) : '.'}`,
     '  todayMarker off',
     ...section(
       'Moves',
@@ -244,8 +243,15 @@ function drawGantt({ chronicle, episodes }: Report, excerpt: Excerpt): string {
 
 /** A moment as a date. Mermaid reads and prints it as a local time, so the time zone of the reader does not matter. */
 function clockTimeOf(atUs: number): string {
-  const ms = Math.round(atUs / 1_000);
-  const digits = (value: number, count = 2): string => String(Math.floor(value)).padStart(count, '0');
-  const time = [(ms / 3_600_000) % 24, (ms / 60_000) % 60, (ms / 1_000) % 60].map((part) => digits(part)).join(':');
-  return `1970-01-${digits(1 + ms / 86_400_000)}T${time}.${digits(ms % 1_000, 3)}`;
+  // oxlint-disable-next-line no-restricted-globals -- It only calculates, and reads neither the clock nor the time zone.
+  return new Date(Math.round(atUs / 1_000)).toISOString().slice(0, -1);
+}
+
+/** The labels of an axis that ends at `toUs`. Mermaid counts the days from 1, and only within a year, so a longer axis has no times. */
+function axisFormatOf(toUs: number): string {
+  const hours = toUs / 3_600_000_000;
+  if (toUs < 60_000_000) return '%-S.%L s';
+  if (hours < 1) return '%-M:%S min';
+  if (hours < 24) return '%-H:%M h';
+  return hours < 365 * 24 ? 'day %-j, %-H:%M' : '.';
 }

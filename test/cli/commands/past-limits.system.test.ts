@@ -31,18 +31,6 @@ const kill: TimedAction = { atUs: 0, action: { type: 'kill', node: 'n1' } };
 const pack = (content: string): string => `${deflateSync(content).toString('base64url')}.2`;
 
 describe('A virtual week', () => {
-  const late = runOf(MAX_RUN_US + 1, [kill]);
-
-  it.each([
-    ['check', JSON.stringify(late)],
-    ['export --format metadata', JSON.stringify(late)],
-    ['check', `http://localhost/#run=${pack(JSON.stringify({ run: late }))}`],
-  ])('is the limit of a run for %s (%#)', async (command, input) => {
-    const { code, note } = await runInProcess([...command.split(' '), '-'], input);
-    expect(note).toMatch(/untilUs is 604800000001, past the limit of one virtual week \(604800000000\)\.\n$/);
-    expect(code).toBe(2);
-  });
-
   it.each(['steps:\n  - say: Hi\n', 'goal: two leaders\nsolution: kill 1\n'])(
     'is the limit of all waits of a story or a challenge (%#)',
     async (rest) => {
@@ -57,20 +45,56 @@ describe('A virtual week', () => {
       expect(code).toBe(2);
     },
   );
+});
 
-  it('is the limit of a simulated timeline, but not of a real cluster or another program', async () => {
+describe('A virtual year', () => {
+  const late = runOf(MAX_RUN_US + 1, [kill]);
+
+  it.each([
+    ['check', JSON.stringify(late)],
+    ['export --format metadata', JSON.stringify(late)],
+    ['check', `http://localhost/#run=${pack(JSON.stringify({ run: late }))}`],
+  ])('is the limit of a run for %s (%#)', async (command, input) => {
+    const { code, note } = await runInProcess([...command.split(' '), '-'], input);
+    expect(note).toMatch(/untilUs is 31536000000001, past the limit of one virtual year \(31536000000000\)\.\n$/);
+    expect(code).toBe(2);
+  });
+
+  it('is no limit for a timeline', async () => {
     const { out } = await runInProcess(['export', '-', '--format', 'ndjson'], JSON.stringify(runOf(1_000)));
     const [header = '', first = ''] = out.split('\n');
-    const check = (origin: string) =>
-      runInProcess(
-        ['check', '-'],
-        `${JSON.stringify({ ...JSON.parse(header), origin })}\n${JSON.stringify({ ...JSON.parse(first), atUs: MAX_RUN_US + 1 })}\n`,
-      );
-    expect(await check('simulator')).toMatchObject({
-      code: 2,
-      note: 'Line 2: atUs is past the limit of one virtual week.\n',
-    });
-    for (const origin of ['real', 'program']) expect(await check(origin)).toMatchObject({ code: 0 });
+    for (const origin of ['simulator', 'real', 'program']) {
+      const timeline = `${JSON.stringify({ ...JSON.parse(header), origin })}\n${JSON.stringify({ ...JSON.parse(first), atUs: 2 * MAX_RUN_US })}\n`;
+      expect(await runInProcess(['check', '-'], timeline)).toMatchObject({ code: 0 });
+    }
+  });
+});
+
+describe('A run of 300 days', () => {
+  const laterUs = 300 * 86_400_000_000;
+  const long = JSON.stringify(
+    runOf(laterUs + 2e6, [
+      write('r1', 'x', 'early'),
+      { ...kill, atUs: 1e6 },
+      { atUs: laterUs, action: { type: 'revive', node: 'n1' } },
+      { ...write('r2', 'x', 'late'), atUs: laterUs + 1e6 },
+    ]),
+  );
+  const exportAs = (format: string) => runInProcess(['export', '-', '--format', format], long);
+
+  it.each(formatNames)('is exported in the format %s', async (format) => {
+    expect(await exportAs(format)).toMatchObject({ code: 0, out: expect.stringMatching(/\S/) as string });
+  });
+
+  it.each(['ndjson', 'markdown', 'html'])('opens whole from the format %s', async (format) => {
+    const { out } = await runInProcess(['export', '-', '--format', 'ndjson'], (await exportAs(format)).out);
+    expect(out).toContain('"late"');
+  });
+
+  it('has valid dates in the chart of Markdown, and days on its axis', async () => {
+    const { out } = await exportAs('markdown');
+    expect(out).toContain('down :crit, done, 1970-01-01T00:00:01.000, 1970-10-28T00:00:00.000');
+    expect(out).toContain('axisFormat day %-j, %-H:%M\n');
   });
 });
 

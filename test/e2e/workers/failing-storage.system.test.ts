@@ -58,7 +58,7 @@ async function lengthenRun(page: Page): Promise<void> {
         const opening = indexedDB.open('whitewater/journal/slot-1');
         opening.onsuccess = () => {
           const transaction = opening.result.transaction('journal', 'readwrite');
-          const late = { atUs: 169 * 3_600_000_000, action: { type: 'kill', node: 'n1' } };
+          const late = { atUs: 366 * 86_400_000_000, action: { type: 'kill', node: 'n1' } };
           transaction.objectStore('journal').put(late, 'action/00000001');
           transaction.oncomplete = resolve;
         };
@@ -117,7 +117,7 @@ it('A link that waits for the storage offers a new cluster, and the own cluster 
 
 describe('A cluster that cannot be restored', () => {
   const why =
-    'The saved cluster cannot be restored, so a new one starts: it is longer than the limit of one virtual week.';
+    'The saved cluster cannot be restored, so a new one starts: it is longer than the limit of one virtual year.';
 
   it('leaves its run in Runs, and the page says why', async () => {
     const page = await openWithKey();

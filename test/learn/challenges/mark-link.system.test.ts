@@ -137,7 +137,7 @@ it('refuses a run of years, and names the limit', async () => {
   const yaml = `${head}goal: two leaders`;
   const marked = await mark(yaml, { ...readTask(yaml).start, untilUs: 1e15 }, yaml, 2_000);
   expect(marked.result).toBe('unreadable');
-  expect(marked.description).toContain('one virtual week');
+  expect(marked.description).toContain('one virtual year');
 });
 
 it('stops a run of days at its limit, without a verdict', async () => {

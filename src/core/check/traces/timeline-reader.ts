@@ -14,7 +14,6 @@ import { upgradeEvent } from '../../run-input/run-version-1.ts';
 import { describeCutLine, LeftOutLines, remarkOf } from '../left-out-lines.ts';
 import { readEarlierFailure } from './earlier-exam-failure.ts';
 import { parseJsonLine, readOrFail, type ReadResult, type Trace, TraceError } from './trace.ts';
-import { MAX_RUN_US, RUN_TIME_LIMIT } from '../../run/run.ts';
 
 /** Reads a Whitewater timeline: a header, then one event per line. The text can come in pieces that end between two values. */
 export function readTimeline(text: string | Iterable<string>): ReadResult {
@@ -130,7 +129,6 @@ function readEvents(pieces: Iterable<string>): Trace {
   let header: TimelineHeader | undefined;
   let isEarlier = false;
   const events: TimelineEvent[] = [];
-  let lateLine: number | undefined;
   const { remark } = readValues(pieces, (value, number) => {
     if (header === undefined) {
       header = readHeader(value, number);
@@ -141,7 +139,6 @@ function readEvents(pieces: Iterable<string>): Trace {
     const parsed = v.safeParse(eventSchema, isEarlier ? upgradeEvent(value) : value, { abortEarly: true });
     if (!parsed.success) throw new TraceError(number, `: ${describeSchemaError(parsed.issues, 'The event')}`);
     const event = parsed.output;
-    if (event.atUs > MAX_RUN_US) lateLine ??= number;
     const previous = events.at(-1);
     if (previous !== undefined && event.atUs < previous.atUs) {
       throw new TraceError(number, `: atUs is ${event.atUs}, before the event above it (${previous.atUs}).`);
@@ -150,10 +147,6 @@ function readEvents(pieces: Iterable<string>): Trace {
   });
   if (header === undefined) throw new TraceError(1, ' is missing: this file is empty.');
   const { seed: drawn, config, firstIndex, omits, state, termHues, origin = inferOrigin(header, events) } = header;
-  // A real cluster or another program can run for any time, and nothing replays it.
-  if (lateLine !== undefined && origin === 'simulator') {
-    throw new TraceError(lateLine, `: atUs is past ${RUN_TIME_LIMIT}.`);
-  }
   const invariants = origin === 'real' ? realInvariantNames : header.invariants;
   const examFailure = header.examFailure ?? readEarlierFailure(header.remark, events.at(-1));
   const content = examFailure === undefined ? header.remark : undefined;

@@ -307,10 +307,10 @@ describe('A saved clock', () => {
     }
   });
 
-  it('is refused if the run is longer than a virtual week', async () => {
+  it('is refused if the run is longer than a virtual year', async () => {
     const atUs = MAX_RUN_US + 1;
     const late = [{ atUs, action: { type: 'kill', node: 'n1' } as const }];
-    await expect(restoredFrom(atUs, 0, late)).rejects.toThrow('it is longer than the limit of one virtual week.');
+    await expect(restoredFrom(atUs, 0, late)).rejects.toThrow('it is longer than the limit of one virtual year.');
   });
 });
 

@@ -28,7 +28,7 @@ function createLateSession(): RunSession {
   );
 }
 
-it('the running clock pauses at a virtual week, and that run opens', async () => {
+it('the running clock pauses at a virtual year, and that run opens', async () => {
   const session = createLateSession();
   const frames = new FramePlayer({ playing: true, wallMs: () => 0 } as RunOptions, () => undefined);
   frames.clock.setSpeed(1);
@@ -37,10 +37,10 @@ it('the running clock pauses at a virtual week, and that run opens', async () =>
   await frames.play(session);
   expect(frames.clock.playing).toBe(false);
   expect(checkRun(session.run)).toMatchObject({ run: { untilUs: MAX_RUN_US } });
-  expect(session.actionLog.findReachedLimit(session.engine.nowUs)).toBe('the limit of one virtual week');
+  expect(session.actionLog.findReachedLimit(session.engine.nowUs)).toBe('the limit of one virtual year');
 });
 
-it('steps end at a virtual week', async () => {
+it('steps end at a virtual year', async () => {
   const session = createLateSession();
   await session.perform({ type: 'revive', node: 'n1' });
   for (let count = 0; count < 20; count++) await session.step();
@@ -48,7 +48,7 @@ it('steps end at a virtual week', async () => {
   expect(checkRun(session.run)).toHaveProperty('run');
 });
 
-it('a move by hand ends at a virtual week', async () => {
+it('a move by hand ends at a virtual year', async () => {
   const session = createLateSession();
   await session.perform({ type: 'set-by-hand', isOn: true });
   await session.perform({ type: 'wait', forMs: 1_000 });
@@ -56,14 +56,14 @@ it('a move by hand ends at a virtual week', async () => {
   expect(checkRun(session.run)).toMatchObject({ run: { untilUs: MAX_RUN_US } });
 });
 
-it('advanceTo refuses a moment past a virtual week', async () => {
+it('advanceTo refuses a moment past a virtual year', async () => {
   const { cluster } = await openPage(new MemoryJournal());
   await expect(cluster.advanceTo(MAX_RUN_US / 1_000 + 1)).rejects.toThrow(
-    'The moment 604,800,001 ms is past the limit of one virtual week.',
+    'The moment 31,536,000,001 ms is past the limit of one virtual year.',
   );
 });
 
-it('a longer run that an earlier release has saved opens up to a virtual week', () => {
+it('a longer run that an earlier release has saved opens up to a virtual year', () => {
   const early = { atUs: 5, action: { type: 'kill', node: 'n1' } } as const;
   const late = { atUs: MAX_RUN_US + 1, action: { type: 'revive', node: 'n1' } } as const;
   const run: Run = { ...new ActionLog(7, config).run(2 * MAX_RUN_US), actions: [early, late] };
