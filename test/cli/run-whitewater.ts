@@ -1,10 +1,9 @@
 import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
-import { mkdtempSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isBundleFresh } from '../../scripts/build/node-bundle.mjs';
+import { stateFolder } from '../../src/adapter/server/system/local-tokens.ts';
 import { eventually } from '../support/eventually.ts';
 import { reservePorts } from '../support/free-ports.ts';
 
@@ -39,11 +38,10 @@ export class RunningCommand {
       COMMANDS_THAT_BUILD_SITE.has(args[0] ?? '') ? program : builtProgram,
     ],
   ) {
-    // Without --data, a cluster leaves its folder behind if a client has written.
-    const mayKeepFolder = args[0] === 'cluster' && !args.some((arg) => arg.startsWith('--data'));
-    const temporary = mayKeepFolder ? mkdtempSync(join(tmpdir(), 'whitewater-test-')) : undefined;
-    const folders = temporary === undefined ? {} : pointTemporaryFilesAt(temporary);
-    this.child = spawn(file, [...before, ...args], { cwd, env: { ...withoutSettings(), ...folders, ...env } });
+    // Without --data, a cluster leaves its folder in the state folder that the tests share, if a client has written.
+    const mayKeepFolder =
+      args[0] === 'cluster' && !args.some((arg) => arg.startsWith('--data')) && env['XDG_STATE_HOME'] === undefined;
+    this.child = spawn(file, [...before, ...args], { cwd, env: { ...withoutSettings(), ...env } });
     this.child.stdout?.setEncoding('utf8').on('data', (text: string) => {
       this.out += text;
     });
@@ -56,8 +54,11 @@ export class RunningCommand {
     this.ended = new Promise<number | null>((resolve) => {
       this.child.on('close', resolve);
     }).then(async (code) => {
+      const name = mayKeepFolder ? /clusters[/\\]+(whitewater-[\w-]+)/.exec(this.out + this.note)?.[1] : undefined;
       // The nodes of a killed command can still be writing.
-      if (temporary !== undefined) await rm(temporary, { recursive: true, force: true, maxRetries: 10 });
+      if (name !== undefined) {
+        await rm(join(stateFolder(), 'clusters', name), { recursive: true, force: true, maxRetries: 10 });
+      }
       return { code, out: this.out, note: this.note };
     });
   }
@@ -74,11 +75,6 @@ export class RunningCommand {
     this.child.kill(signal);
     return this.ended;
   }
-}
-
-/** The variables that make a command create its temporary files in that folder. */
-export function pointTemporaryFilesAt(path: string): NodeJS.ProcessEnv {
-  return { TMPDIR: path, TEMP: path, TMP: path };
 }
 
 /** Runs a command in its own process until it exits. */

@@ -5,14 +5,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { eventually } from '../../support/eventually.ts';
 import { reservePorts } from '../../support/free-ports.ts';
-import {
-  type CommandResult,
-  isRunning,
-  readToken,
-  RunningCommand,
-  runWhitewater,
-  pointTemporaryFilesAt,
-} from '../run-whitewater.ts';
+import { type CommandResult, isRunning, readToken, RunningCommand, runWhitewater } from '../run-whitewater.ts';
 import { isPosix, STOPPED_CODE } from '../../support/platform.ts';
 import { runClient } from '../run-in-process.ts';
 
@@ -214,10 +207,7 @@ describe('whitewater cluster that has grown from one node', () => {
 describe('whitewater cluster with a closed output pipe', () => {
   it('stops and deletes its unused folder', async () => {
     const port = await reservePorts(2);
-    const alone = new RunningCommand(
-      ['cluster', '--nodes=1', `--port=${port}`, '--json'],
-      pointTemporaryFilesAt(folder),
-    );
+    const alone = new RunningCommand(['cluster', '--nodes=1', `--port=${port}`, '--json'], { XDG_STATE_HOME: folder });
     const { folder: temporary } = await alone.waitForFact('data');
     alone.child.stdout?.destroy();
     // This request makes the command print, and that fails.

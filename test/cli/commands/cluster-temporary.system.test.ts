@@ -1,6 +1,6 @@
 import { cp, mkdir, mkdtemp, readdir, readFile, rm, truncate, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { findEtcd } from '../../../scripts/programs/etcd.mjs';
 import { EtcdClient } from '../../../src/inspect/etcd/etcd-client.ts';
@@ -9,21 +9,20 @@ import { eventually } from '../../support/eventually.ts';
 import { reservePorts } from '../../support/free-ports.ts';
 import { isPosix, quoteForSh } from '../../support/platform.ts';
 import { runClient } from '../run-in-process.ts';
-import {
-  RunningCommand,
-  runWhitewater,
-  type StartedCluster,
-  startCluster,
-  pointTemporaryFilesAt,
-} from '../run-whitewater.ts';
+import { RunningCommand, runWhitewater, type StartedCluster, startCluster } from '../run-whitewater.ts';
 
 let root = '';
 let temporary = '';
+/** Where the command creates its data folder. */
+let clusters = '';
+let env: NodeJS.ProcessEnv = {};
 let commands: RunningCommand[] = [];
 beforeEach(async () => {
   root = await mkdtemp(join(tmpdir(), 'whitewater-kept-'));
   temporary = join(root, 'tmp');
   await mkdir(temporary);
+  clusters = join(root, 'state/whitewater/clusters');
+  env = { TMPDIR: temporary, XDG_STATE_HOME: join(root, 'state') };
 });
 afterEach(async () => {
   await Promise.all(commands.map((command) => command.end()));
@@ -39,12 +38,12 @@ interface Started extends StartedCluster {
 
 /** `pid` is that of n1. */
 async function start(args: readonly string[] = [], nodes = 1): Promise<Started> {
-  const cluster = await startCluster(nodes, args, pointTemporaryFilesAt(temporary));
+  const cluster = await startCluster(nodes, args, env);
   commands.push(cluster.command);
   const { folder } = await cluster.command.waitForFact('data');
   const { pid } = await cluster.command.waitForFact('listening');
   const run = async (...words: readonly string[]): Promise<string> =>
-    (await runClient([...words, '--url', cluster.urls.join()])).out;
+    (await runClient([...words, '--url', cluster.urls.join()], { WHITEWATER_TOKEN: cluster.token })).out;
   return { ...cluster, folder: String(folder), pid: Number(pid), run };
 }
 
@@ -55,7 +54,7 @@ async function kill({ command, pid }: Started): Promise<void> {
 
 async function expectKept({ command, folder }: Started): Promise<void> {
   const { note } = await command.end();
-  expect(await readdir(temporary)).toEqual([basename(folder)]);
+  expect(await readdir(clusters)).toEqual([basename(folder)]);
   expect(note).toContain(`The data is kept in ${folder}.`);
 }
 
@@ -70,18 +69,36 @@ describe.runIf(isPosix)('whitewater cluster without --data', () => {
     expect(await (await start(['--data', first.folder])).run('get', 'greeting')).toBe('hello\n');
   });
 
+  it('keeps the data below the state folder, where the system does not delete it', async () => {
+    const cluster = await start();
+    await cluster.run('put', 'greeting', 'hello');
+    expect(dirname(cluster.folder)).toBe(clusters);
+    expect((await cluster.command.end()).note).not.toContain('may delete');
+  });
+
+  it('uses the temporary folder, and warns of it, if the state folder cannot be written', async () => {
+    await writeFile(join(root, 'state'), '');
+    const cluster = await start();
+    await cluster.run('put', 'greeting', 'hello');
+    const { note } = await cluster.command.end();
+    expect(note).toContain(
+      `The data is kept in ${cluster.folder}. Move it if you need it for long, because the system may delete`,
+    );
+    expect(await readdir(temporary)).toContain(basename(cluster.folder));
+  });
+
   it('deletes its folder if clients have only read, also through the log', async () => {
     const { command, urls, authorized } = await start();
     expect((await fetch(`${urls[0]}/kv/x?mode=log`, { headers: authorized })).status).toBe(404);
     expect(await command.end()).toMatchObject({ code: 0, note: '' });
-    expect(await readdir(temporary)).toEqual([]);
+    expect(await readdir(clusters)).toEqual([]);
   });
 
   it('deletes its folder if a node cannot start', async () => {
     const { urls } = await start(['--data', join(root, 'other')]);
     const args = ['cluster', '--nodes=1', `--port=${new URL(urls.join()).port}`];
-    expect(await runWhitewater(args, pointTemporaryFilesAt(temporary))).toMatchObject({ code: 2 });
-    expect(await readdir(temporary)).toEqual([]);
+    expect(await runWhitewater(args, env)).toMatchObject({ code: 2 });
+    expect(await readdir(clusters)).toEqual([]);
   });
 
   it('keeps the writes if all nodes are dead', async () => {
@@ -96,7 +113,7 @@ describe.runIf(isPosix)('whitewater cluster without --data', () => {
     await kill(cluster);
     expect((await cluster.command.ended).code).toBe(4);
     expect(cluster.command.out).toContain('The cluster has stopped, because all its nodes have ended.');
-    expect(await readdir(temporary)).toEqual([]);
+    expect(await readdir(clusters)).toEqual([]);
   });
 
   it('keeps running while its only node is restarted', async () => {
@@ -147,7 +164,7 @@ describe.runIf(isPosix)('whitewater cluster --engine etcd without --data', () =>
       mode: 0o700,
     });
     const args = ['--engine=etcd', `--etcd=${program}`, '--nodes=1', `--port=${await reservePorts(1)}`, '--json'];
-    const command = new RunningCommand(['cluster', ...args], pointTemporaryFilesAt(temporary));
+    const command = new RunningCommand(['cluster', ...args], env);
     commands.push(command);
     const path = join(String((await command.waitForFact('data'))['folder']), 'n1', name);
     await cp(recorded, path);
@@ -164,18 +181,18 @@ describe.runIf(isPosix)('whitewater cluster --engine etcd without --data', () =>
 
   it('keeps its folder if a log has a put, and says how to continue', async () => {
     const note = await endWithLog((await findFirstPut()).end);
-    const [kept = ''] = await readdir(temporary);
-    expect(note).toContain(`whitewater cluster --engine etcd --etcd ${root}/etcd --data ${join(temporary, kept)}\n`);
+    const [kept = ''] = await readdir(clusters);
+    expect(note).toContain(`whitewater cluster --engine etcd --etcd ${root}/etcd --data ${join(clusters, kept)}\n`);
   });
 
   it('deletes its folder if the logs have only what etcd writes by itself', async () => {
     expect(await endWithLog((await findFirstPut()).at)).toBe('');
-    expect(await readdir(temporary)).toEqual([]);
+    expect(await readdir(clusters)).toEqual([]);
   });
 
   it('keeps its folder if etcd has deleted the start of a log', async () => {
     await endWithLog((await findFirstPut()).at, SEGMENT.replace('0-', '7-'));
-    expect(await readdir(temporary)).toHaveLength(1);
+    expect(await readdir(clusters)).toHaveLength(1);
   });
 
   it('says that a single real member is ready', async ({ skip }) => {
@@ -188,7 +205,7 @@ describe.runIf(isPosix)('whitewater cluster --engine etcd without --data', () =>
     const etcd = findEtcd();
     if (etcd === undefined) return skip('There is no etcd: install it, or Debian’s package etcd-server.');
     await (await start(['--engine=etcd', `--etcd=${etcd}`], 3)).command.end();
-    expect(await readdir(temporary)).toEqual([]);
+    expect(await readdir(clusters)).toEqual([]);
     const cluster = await start(['--engine=etcd', `--etcd=${etcd}`], 3);
     const { endpoints } = await cluster.command.waitForFact('data');
     await new EtcdClient({

@@ -16,7 +16,8 @@ playground you can kill and revive the nodes, and with --faults also cut links.
 The cluster has a random token. Open one of the printed addresses, which contain the token behind #token=. Other commands of the
 same user find it automatically. Scripts can read it from cluster.yml in the data folder, or set it with WHITEWATER_TOKEN.
 
-With --data, the next start continues with the same data and members. Without it, the cluster starts empty in a temporary folder.
+With --data, the next start continues with the same data and members. Without it, the cluster starts empty in a new folder below
+$XDG_STATE_HOME/whitewater/clusters (default: ~/.local/state), or in a temporary folder if that cannot be written.
 If a client has written, the command keeps that folder, and prints how to continue or delete it. Otherwise it deletes the folder at the end.
 
 To add a node, run whitewater member add; its process starts here. The nodes ignore WHITEWATER_DATA, WHITEWATER_CLUSTER and WHITEWATER_TLS_*.
@@ -44,7 +45,7 @@ export const addClusterCommand: AddCommand = (program, terminal, exit) => {
     .description('Run a cluster on this machine, one process per node, until Ctrl-C')
     .option('--nodes <count>', 'number of nodes of a new cluster (default: 3)', parseUpTo(MAX_LOCAL_NODES))
     .option('--port <port>', `port of n1 (default: ${DEFAULT_PORT}, or as in the data folder)`, parseUpTo(MAX_PORT))
-    .option('--data <folder>', 'data folder (default: a temporary folder)')
+    .option('--data <folder>', 'data folder (default: a new one below ~/.local/state)')
     .option('--faults', 'allow the playground and the shell to cut and slow links')
     .option(
       '--election-timeout <min-max>',

@@ -63,7 +63,11 @@ export async function runEtcdCluster(flags: ClusterFlags, terminal: Terminal): P
     terminal.progress('');
     for (const { id } of cluster.nodes) {
       const url = cluster.pageUrl(id);
-      await tokens.save(url, cluster.token, process.pid);
+      await tokens.save(url, cluster.token, process.pid).catch((error: unknown) => {
+        terminal.note(
+          `Other commands need --token-file, because the token could not be saved: ${errorMessage(error)}\n`,
+        );
+      });
       const page = `${url}/#token=${encodeURIComponent(cluster.token)}`;
       print({ type: 'listening', node: id, url, page }, `${id.padEnd(4)} ${page}`);
     }

@@ -4,6 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isNodeName } from '../../../adapter/server/config/cluster-config.ts';
 import { isSystemFile } from '../../../adapter/server/system/files.ts';
+import { makeFolder, syncFolder } from '../../../adapter/server/system/durable-writes.ts';
+import { stateFolder } from '../../../adapter/server/system/local-tokens.ts';
 import { describeOtherShells, quoteWord } from '../../terminal/shell-words.ts';
 import type { Terminal } from '../../terminal/terminal.ts';
 
@@ -30,8 +32,11 @@ export class TemporaryFolder {
   readonly path: string;
   readonly #engine: EngineFiles;
   readonly #terminal: Terminal;
+  /** The system may delete the folder. */
+  readonly #isAtRisk: boolean;
 
-  private constructor(path: string, engine: EngineFiles, terminal: Terminal) {
+  private constructor(path: string, isAtRisk: boolean, engine: EngineFiles, terminal: Terminal) {
+    this.#isAtRisk = isAtRisk;
     this.path = path;
     this.#engine = engine;
     this.#terminal = terminal;
@@ -39,9 +44,11 @@ export class TemporaryFolder {
     process.once('exit', this.#printKept);
   }
 
-  /** Rejects with the system's error. */
+  /** Creates it below the user's state folder, or else in the system's temporary folder. Rejects with the system's error for the latter. */
   static async create(engine: EngineFiles, terminal: Terminal): Promise<TemporaryFolder> {
-    return new TemporaryFolder(await mkdtemp(join(tmpdir(), engine.prefix)), engine, terminal);
+    const lasting = await createInStateFolder(engine.prefix).catch(() => undefined);
+    const path = lasting ?? (await mkdtemp(join(tmpdir(), engine.prefix)));
+    return new TemporaryFolder(path, lasting === undefined, engine, terminal);
   }
 
   /** Deletes the folder if it is unused, and otherwise says how to continue. All nodes must have ended. */
@@ -65,11 +72,21 @@ export class TemporaryFolder {
   readonly #printKept = (): void => {
     const args = [...this.#engine.options, '--data', this.path];
     const remove = process.platform === 'win32' ? 'cmd /c rmdir /s /q' : 'rm -r';
+    const warning = ' Move it if you need it for long, because the system may delete temporary files.';
     const lines = [
-      `The data is kept in ${this.path}. Move it if you need it for long, because the system may delete temporary files.`,
+      `The data is kept in ${this.path}.${this.#isAtRisk ? warning : ''}`,
       `To continue:  whitewater cluster ${args.map(quoteWord).join(' ')}`,
       `To delete it: ${remove} ${quoteWord(this.path)}`,
     ];
     this.#terminal.note(`${lines.join('\n')}${args.map(describeOtherShells).join('')}\n`);
   };
+}
+
+async function createInStateFolder(prefix: string): Promise<string> {
+  const parent = join(stateFolder(), 'clusters');
+  await makeFolder(parent);
+  const path = await mkdtemp(join(parent, prefix));
+  // A power failure must not lose the new name. Some file systems cannot sync a folder.
+  await syncFolder(parent).catch(() => undefined);
+  return path;
 }
