@@ -58,6 +58,13 @@ it('refuses a class list in Windows-1252', async () => {
   ]);
 });
 
+it('prints no tally if a file is unreadable', async () => {
+  const list = `Zoë Lee,${link}\n`;
+  const print = async (input: Buffer) => (await runInProcess(['check', task, link, '-'], input)).out;
+  expect(await print(Buffer.from(list))).toContain('Solved: 2 of 2.');
+  expect(await print(Buffer.from(list, 'latin1'))).not.toContain('Solved:');
+});
+
 it('shows the other cells of a row: whole in JSON, and shortened in the table', async () => {
   const comment = 'I worked with Ann. '.repeat(40).trim();
   const list = `Email,Name (lab partner),Link,Comment:\nbob@uni.example,Ann,${link},${comment}\n`;

@@ -33,6 +33,26 @@ async function read(text: string): Promise<readonly string[]> {
 const readNames = async (text: string): Promise<readonly string[]> =>
   (await read(text)).map((row) => row.replace(/^\d+\|/, ''));
 
+describe('A table without a sure column of names', () => {
+  it.each(['Submitted by,Name of partner,Link', 'Lab partner,Your university e-mail,Link'])(
+    'gives no names below %s, and says why',
+    async (heading) => {
+      const list = `${heading}\nAnn Lee,Bob Ray,${A}\n,Ann Lee,${B}\nCem,Dan,`;
+      expect(await read(list)).toEqual(['2||A', '3||B', '4||-']);
+      expect(readLinkList(list).note).toMatch(/^No title in line 1 shows which column names the student/);
+    },
+  );
+
+  it('takes the names from its only column of text', async () => {
+    const list = `Timestamp,Submitted by,Remark,Link\n2026/03/01 9:15:02,Ann Lee,,${A}`;
+    expect(await read(list)).toEqual(['2|Ann Lee|A']);
+  });
+});
+
+it('A row that does not fit its heading gets no name if another column can name a partner', async () => {
+  expect(await read(`Name,Partner,Link\nLee, Ann,Bob,${A}\nBob,Ann,${B}`)).toEqual(['2||A', '3|Bob|B?']);
+});
+
 describe('A link that mail has wrapped', () => {
   it('is joined at any width, and the next student keeps the line number', async () => {
     for (const width of [12, 24, 25, 40, 72, 76, 78, A.length - 2, A.length - 1]) {

@@ -56,12 +56,16 @@ export async function checkHomework(
   const { par } = task.challenge;
   const solved = rows.filter(({ result }) => result === 'solved').length;
   const valid = solved === rows.length;
-  const summary = `Solved: ${solved} of ${rows.length}.${par === undefined ? '' : ` Par is ${par}.`}\n`;
+  const hasUnreadFile = submissions.some(({ error }) => error !== undefined);
+  // Such a file has one row, whatever the number of its students is.
+  const summary = hasUnreadFile
+    ? ''
+    : `Solved: ${solved} of ${rows.length}.${par === undefined ? '' : ` Par is ${par}.`}\n`;
   const listNotes = [...new Set(submissions.flatMap(({ listNotes: notes = [] }) => notes))];
   const value = { valid, solved, par, rows: rows.map(toJson), ...(listNotes.length > 0 && { notes: listNotes }) };
   printResult(terminal, options, value, formatMarks(rows, terminal.columns) + summary);
   for (const note of listNotes) printNote(note, terminal);
-  if (submissions.some(({ error }) => error !== undefined)) return EXIT.invalid;
+  if (hasUnreadFile) return EXIT.invalid;
   if (valid) return EXIT.ok;
   return rows.every(({ result }) => result === 'solved' || result === 'unknown') ? EXIT.unknown : EXIT.no;
 }

@@ -52,7 +52,7 @@ export function isColumnHeading({ cells }: ListRow, first: ListRow | undefined):
 
 /**
  * Takes the names from their columns, because another answer can mention another student. A row that does not fit the heading keeps
- * all its text. If groups are side by side, a row has several students, so its links get no name. Any of this can be wrong, so each
+ * all its text, unless the table has such answers. If groups are side by side, a row has several students, so its links get no name. Any of this can be wrong, so each
  * row also keeps all its cells with their titles.
  */
 export function readColumns(heading: ListRow, rows: readonly ListRow[]): NamedRows {
@@ -74,17 +74,26 @@ export function readColumns(heading: ListRow, rows: readonly ListRow[]): NamedRo
   const [nameColumns, identityColumns] = [findColumns(NAME_OR_STUDENT), findColumns(IDENTITY)];
   const hasStudents = nameColumns.length + identityColumns.length > 0;
   const unclearTitle = hasStudents ? undefined : written.find((_, at) => NAME_OR_STUDENT.test(titles[at] ?? ''));
-  // All the text of a row would include the column that can name another person.
-  const fallback = written.some((title, at) => NAME_OR_STUDENT.test(titles[at] ?? '') && hasUnknownRemark(title))
-    ? []
-    : 'all';
-  const table = rows.map((row): TableRow => {
+  const placed = rows.map((row) => {
     const cells = split(row);
     const places = cells.flatMap((cell, at) => (looksLikeLink(cell) ? at : []));
     const isShifted = hasLinkTitle && places.length > 0 && !places.some((at) => LINK.test(titles[at] ?? ''));
     for (const at of places) linkTitles.add(titles[at] ?? '');
     for (const at of places) if (at < titles.length && (!isShifted || titles[at] === '')) linkColumns.add(at);
     const fits = !isShifted && !cells.slice(titles.length).some(Boolean);
+    return { row, cells, fits };
+  });
+  const textColumns = new Set(
+    placed.flatMap(({ cells, fits }) =>
+      cells.flatMap((cell, at) => (fits && !linkColumns.has(at) && readName([cell]) !== '' ? at : [])),
+    ),
+  );
+  const sureColumns = new Set([...nameColumns, ...identityColumns]);
+  const hasUnsureText = [...textColumns].filter((at) => !sureColumns.has(at)).length > (hasStudents ? 0 : 1);
+  const hasUnsureName = written.some((title, at) => NAME_OR_STUDENT.test(titles[at] ?? '') && hasUnknownRemark(title));
+  const table = placed.map(({ row, cells, fits }): TableRow => {
+    // All the text of a row would include a column that can name another person.
+    const fallback = hasUnsureName || (hasUnsureText && (!hasStudents || hasLink(row))) ? [] : 'all';
     const hasTitles = fits || cells.length === titles.length;
     if (unclearTitle !== undefined) return { row, cells, hasTitles, source: [] };
     if (!hasStudents || !fits) return { row, cells, hasTitles, source: fallback };
@@ -109,6 +118,12 @@ export function readColumns(heading: ListRow, rows: readonly ListRow[]): NamedRo
         written,
       ),
       doubt: `Line ${heading.line} ${groups}, so a row can have several students. Each link is marked by its line number, and a student without a link can lack a row.`,
+    };
+  }
+  if (!hasStudents && hasUnsureText && unclearTitle === undefined) {
+    return {
+      rows: nameRows(table, written),
+      doubt: `No title in line ${heading.line} shows which column names the student, so each row is marked by its line number. Call that column “Name”.`,
     };
   }
   return {
