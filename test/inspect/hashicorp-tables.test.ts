@@ -140,6 +140,14 @@ const factLines: readonly (readonly [string, ...Fact[]])[] = [
   ['starting restore from snapshot: id=2-9-1 size-in-bytes=131', { type: 'restores', stage: 'begins', sizeBytes: 131 }],
   ['snapshot restore progress: id=2-9-1 size-in-bytes=131', { type: 'restores', stage: 'continues', sizeBytes: 131 }],
   ['restored from snapshot: id=2-9-1', { type: 'restores', stage: 'ends' }],
+  [
+    'rejecting client for exceeding maximum RPC connections: remote_addr=192.0.2.4:40001 limit=100',
+    { type: 'is-called', address: '192.0.2.4:40001' },
+  ],
+  [
+    'rejecting RPC conn from because rpc_max_conns_per_client exceeded: conn=from=192.0.2.4:40001',
+    { type: 'is-called', address: '192.0.2.4:40001' },
+  ],
   ['serf: EventMemberLeave: b 192.0.2.4', { type: 'agent-leaves', name: 'b' }],
   [`Removing LAN server: server="b (Addr: tcp/${address}) (DC: dc1)"`, { type: 'drops-server', name: 'b' }],
   [`memberlist: Failed fallback ping: dial tcp ${address}: i/o timeout`],

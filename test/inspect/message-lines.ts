@@ -178,6 +178,10 @@ export const hashicorpLines = [
     '[ERROR] nomad: peer has a conflicting expect value. All nodes should expect the same number: member=b',
   ],
   [
+    'rpc-connection-limit',
+    '[ERROR] nomad.rpc: rejecting client for exceeding maximum RPC connections: remote_addr=192.0.2.4:40001 limit=100',
+  ],
+  [
     'offline-too-long',
     '[ERROR] agent: startup error: error="refusing to rejoin cluster because server has been offline for more than the configured server_rejoin_age_max (72h0m0s)"',
   ],

@@ -112,6 +112,8 @@ export type Fact =
       { reason: NetworkReason }
     >
   | Of<'reaches', { peer: string; address: string }>
+  /** A connection has arrived from `address`, whose port is arbitrary. */
+  | Of<'is-called', unknown, { address: string }>
   /** The whole member list. A member is a voter unless `isVoter` is false. */
   | Of<'members', unknown, { list: readonly (Server & Some<{ isVoter: boolean }>)[] }>
   /** Names that belong to one server. */

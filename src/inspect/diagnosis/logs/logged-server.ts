@@ -1,7 +1,7 @@
 import type { Fact, NetworkReason } from '../../model/fact.ts';
 import { isRestart } from '../../facts/is-restart.ts';
 import type { KnownMessage, Stored } from '../../model/known-message.ts';
-import type { Member, Members } from '../../facts/members.ts';
+import { hostOf, type Member, type Members } from '../../facts/members.ts';
 import { type Fault, faultIn, subjectOf } from '../../facts/fault.ts';
 import { fatalKindOf } from '../../read/logs/alarms.ts';
 import { addDelay, type Delays } from './delays.ts';
@@ -143,6 +143,10 @@ export class LoggedServer {
   emptyWin: Election | undefined;
   /** The last line that shows each peer in touch with it. */
   readonly contacts = new Map<Member | undefined, Spot>();
+  /** The last request for a vote from each peer. */
+  readonly voteRequests = new Map<Member | undefined, Spot>();
+  /** The last connection from each host. */
+  readonly callingHosts = new Map<string, Spot>();
   /** The members of other clusters that have called it. */
   readonly strangers = new Map<Member, Spot>();
   joining: Spot | undefined;
@@ -290,6 +294,9 @@ export class LoggedServer {
       case 'rejects-stranger':
         this.strangers.set(this.#members.get(fact.peer), spot);
         break;
+      case 'is-called':
+        this.callingHosts.set(hostOf(fact.address), spot);
+        break;
       case 'refuses-vote':
         return this.#refuseVote(fact, spot);
       case 'needs-votes':
@@ -311,11 +318,7 @@ export class LoggedServer {
         this.full.delete('quota');
         break;
       case 'catching-up':
-        this.catchingUp = {
-          ...extendAt(this.#catchUpsByPeer, this.#find(fact.peer), spot),
-          peer: this.#find(fact.peer),
-        };
-        break;
+        return this.#catchUp(this.#find(fact.peer), spot);
       case 'snapshot':
         this.arrivingSnapshot = fact.isArriving ? spot : undefined;
         this.#restore = undefined;
@@ -369,6 +372,10 @@ export class LoggedServer {
     this.#follow(this.#find(fact.leader), fact.term, spot, fact.isMention !== true, fact.previous !== undefined);
   }
 
+  #catchUp(peer: Member | undefined, spot: Spot): void {
+    this.catchingUp = { ...extendAt(this.#catchUpsByPeer, peer, spot), peer };
+  }
+
   #dropServer(name: string): void {
     const left = this.#leavingAgents.get(name);
     if (left !== undefined && this.isRecent(left)) this.departures.set(this.#members.get(name), left);
@@ -390,6 +397,9 @@ export class LoggedServer {
 
   #noteElection(fact: Fact, election: Spot): void {
     if (fact.type === 'is-asked') this.contacts.set(this.#find(fact.peer), election);
+    if (fact.type === 'is-asked' || fact.type === 'refuses-vote' || fact.type === 'votes') {
+      this.voteRequests.set(this.#find(fact.peer), election);
+    }
     if (fact.type === 'leads' && this.lastIndex?.value === 0 && !this.hasLeaderAfter(this.lastIndex.spot)) {
       this.emptyWin = { start: this.started, election };
     }

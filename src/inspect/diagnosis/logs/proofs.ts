@@ -20,6 +20,25 @@ export function unreachablePeers(server: LoggedServer): readonly Member[] {
   return server.brokenLinks().flatMap(({ peer }) => peer ?? []);
 }
 
+/**
+ * Returns the line that shows a peer calling in after `failure`, and shortly before the log ends. A connection tells only its host, so
+ * it counts only if no other known member is on that host.
+ */
+export function findCall(server: LoggedServer, peer: Member | undefined, failure: Spot): Spot | undefined {
+  if (peer === undefined) return undefined;
+  const hostOfMember = (member: Member | undefined): string | undefined => {
+    const address = member && (server.peerAddresses.get(member)?.value ?? member.address);
+    return address === undefined ? undefined : hostOf(address);
+  };
+  const host = hostOfMember(peer);
+  const known = [server.self, ...server.links.keys(), ...(server.list?.entries.map(({ member }) => member) ?? [])];
+  const isOwnHost =
+    host !== undefined && !isLoopback(host) && known.every((other) => other === peer || hostOfMember(other) !== host);
+  return [isOwnHost ? server.callingHosts.get(host) : undefined, server.voteRequests.get(peer)].find(
+    (call) => call !== undefined && call.order > failure.order && server.isRecent(call),
+  );
+}
+
 /** Returns the size of a majority if the lines prove that too few voters are left for one. */
 export function lostMajority(
   server: LoggedServer,

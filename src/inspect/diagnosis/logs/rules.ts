@@ -8,7 +8,7 @@ import { changedScheme } from './changed-scheme.ts';
 import { endedBy } from './crashes.ts';
 import { compareWithLimit, detailOf, unexplainedFaults } from './faults.ts';
 import { weighByDuration } from './message-weights.ts';
-import { frequentChanges, loopbackPeers, silentPeers, wrongAddress } from './proofs.ts';
+import { findCall, frequentChanges, loopbackPeers, silentPeers, wrongAddress } from './proofs.ts';
 import { isCrashOver, recurs, restartLoop } from './restarts.ts';
 import { quote, type Series, type Spot, when } from './spots.ts';
 import type { BrokenLink, LoggedServer } from './logged-server.ts';
@@ -291,6 +291,52 @@ function adviseOnLinks(
   };
 }
 
+/** A peer that cannot be reached, and the line that shows it calling in meanwhile. */
+interface Caller {
+  readonly peer: Member;
+  readonly call: Spot;
+}
+
+/** Only for the reasons that a peer which is gone would cause. */
+function findCallers(server: LoggedServer, reason: NetworkReason, links: readonly BrokenLink[]): readonly Caller[] {
+  if (reason === 'open-files' || adviseOnLinks(server, reason, links).wayOut !== 'lostPeer') return [];
+  return links.flatMap(({ peer, first }) => {
+    const call = findCall(server, peer, first);
+    return peer === undefined || call === undefined ? [] : { peer, call };
+  });
+}
+
+/** The line of a call can say why the server has rejected it. */
+function messageOf(callers: readonly Caller[]): KnownMessage | undefined {
+  return callers.find(({ call }) => call.message !== undefined)?.call.message;
+}
+
+function describeCallers(callers: readonly Caller[]): Phrase {
+  if (callers.length === 0) return [];
+  const meaning = messageOf(callers)?.meaning;
+  return say` But calls from ${namesOf(callers.map(({ peer }) => peer))} still arrived.${meaning !== undefined && say` ${[meaning]}`}`;
+}
+
+/** A caller is not lost. Nor is another peer removed yet, because the majority can be another once the callers are reached again. */
+function adviseOnCallers(
+  { self }: LoggedServer,
+  links: readonly BrokenLink[],
+  callers: readonly Caller[],
+): Pick<Trouble, 'steps' | 'advice' | 'wayOut'> {
+  const peers = callers.map(({ peer }) => peer);
+  const others = links.flatMap(({ peer }) => (peer === undefined || peers.includes(peer) ? [] : peer));
+  const advice = messageOf(callers)?.steps;
+  const checkWay = say`For ${namesOf(peers)}, check that the member list has the right address, and that ${nameOf(self)} can reach the Raft port there.`;
+  return {
+    steps: [
+      ...(advice === undefined ? [look(checkWay)] : []),
+      ...(others.length > 0 ? [look(say`For ${namesOf(others)}, ${CHECK_PEER}`)] : []),
+    ],
+    advice,
+    wayOut: 'askMembers',
+  };
+}
+
 function brokenLinks(...reasons: readonly NetworkReason[]): Rule {
   return (server) => {
     const broken = new Set(server.brokenLinks());
@@ -301,12 +347,14 @@ function brokenLinks(...reasons: readonly NetworkReason[]): Rule {
         );
         const latest = [...links].sort((one, other) => other.last.order - one.last.order)[0];
         if (latest === undefined) return [];
+        const callers = isPast ? [] : findCallers(server, reason, links);
+        const hasWhy = !isPast && callers.length === 0;
         const [why] = linkTexts[reason];
         const targets = all(links.map(targetOf));
         const failed =
           reason === 'silent'
             ? say`did not hear from ${targets}${latest.ms !== undefined && say` for ${duration(latest.ms)}`}`
-            : say`could not reach ${targets}${!isPast && why}${!isPast && reason === 'refused' && latest.mayBeSealed && say`, or that it is sealed`}`;
+            : say`could not reach ${targets}${hasWhy && why}${hasWhy && reason === 'refused' && latest.mayBeSealed && say`, or that it is sealed`}`;
         const over =
           links.every(({ mended }) => mended !== undefined) &&
           latest.mended &&
@@ -315,9 +363,13 @@ function brokenLinks(...reasons: readonly NetworkReason[]): Rule {
           {
             id: `unreachable-${reason}`,
             basis: 'seen',
-            text: say`${nameOf(server.self)} ${failed}.${over}`,
-            lines: quote(...links.slice(0, 4).map(({ proof }) => proof)),
+            text: say`${nameOf(server.self)} ${failed}.${over}${describeCallers(callers)}`,
+            lines: quote(
+              ...links.slice(0, callers.length > 0 ? 2 : 4).map(({ proof }) => proof),
+              ...callers.map(({ call }) => call),
+            ),
             ...adviseOnLinks(server, reason, links),
+            ...(callers.length > 0 && adviseOnCallers(server, links, callers)),
             unreachable: links.map(({ peer }) => peer),
             last: latest.last,
             isPast,
@@ -349,21 +401,29 @@ function noSockets(server: LoggedServer): readonly Trouble[] {
 
 function unansweredVotes(server: LoggedServer): readonly Trouble[] {
   const broken = server.brokenLinks();
-  const peers = [...silentPeers(server).keys()].filter((peer) => !broken.some((link) => link.peer === peer));
+  const silent = [...silentPeers(server)].filter(([peer]) => !broken.some((link) => link.peer === peer));
+  const peers = silent.map(([peer]) => peer);
   if (server.outage === undefined || peers.length === 0) return [];
   const { last } = server.outage.lines;
+  const callers = silent.flatMap(([peer, { first }]) => {
+    const call = findCall(server, peer, first);
+    return call === undefined ? [] : { peer, call };
+  });
   return [
     {
       id: 'no-answer',
       basis: 'inferred',
-      text: say`${namesOf(peers)} may be down, or cut off from ${nameOf(server.self)}. A member that still has a leader can also ignore such requests.`,
-      lines: [],
+      text:
+        callers.length > 0
+          ? say`${namesOf(peers)} did not answer ${nameOf(server.self)}.${describeCallers(callers)}`
+          : say`${namesOf(peers)} may be down, or cut off from ${nameOf(server.self)}. A member that still has a leader can also ignore such requests.`,
+      lines: quote(...callers.map(({ call }) => call)),
       steps: [
         look(
           say`Check that ${namesOf(peers)} ${[peers.length === 1 ? 'runs' : 'run']}, and can be reached on the Raft port.`,
         ),
       ],
-      wayOut: 'lostPeer',
+      wayOut: callers.length > 0 ? 'askMembers' : 'lostPeer',
       witnesses: peers,
       last,
       isPast: !server.isRecent(last),

@@ -121,6 +121,11 @@ const OLD_ADDRESS = / to (?:peer )?([^\s{]+:\d+)/;
 const OWN_ERROR = /transport shutdown|pipeline closed/;
 
 const replication: readonly FactPattern[] = [
+  match(
+    ['maximum RPC connections', 'rpc_max_conns_per_client exceeded'],
+    /(?:remote_addr(?:=|":")|from=)"?([^\s"]+:\d+)/,
+    (_, address = '') => [{ type: 'is-called', address }],
+  ),
   match(['equestVote RPC'], /[Ff]ailed to make [Rr]equestVote RPC/, (text) => {
     const { id, address } = peerIn(text);
     const peer = id ?? address;

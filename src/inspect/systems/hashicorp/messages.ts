@@ -11,6 +11,10 @@ const CHECK_SEAL = look(
 );
 const KEEP_SEAL = 'Do not change the Raft data or replace the key of the seal. Only that key can decrypt the data.';
 
+const CHECK_REGIONS = look(
+  'Check that all servers have the same region, because bootstrap_expect counts for each region. In the log, the region follows the last dot of a server’s name.',
+);
+
 const KEEP_FILES = 'Do not delete raft.db or the snapshots alone. They belong together.';
 const KEEP_SNAPSHOTS = 'Do not delete the snapshots. The log no longer has their entries.';
 
@@ -32,10 +36,11 @@ export const messages: readonly KnownMessage[] = [
     pattern: /no known peers[,.] [Aa]borting election/,
     meaning:
       'The server had no member list, so it started no election. It had neither formed a cluster nor been added to one.',
-    steps: [
+    steps: ({ product }) => [
       look(
         'Check that the join addresses work, and that as many servers run as bootstrap_expect says. If it was a member before, check its data folder.',
       ),
+      ...(product === 'nomad' ? [CHECK_REGIONS] : []),
     ],
     avoid: 'Do not bootstrap this server if the cluster exists. That makes a second cluster.',
     weight: 'cause',
@@ -459,6 +464,20 @@ export const messages: readonly KnownMessage[] = [
     meaning: 'The servers have different values of bootstrap_expect, so this one does not form a new cluster.',
     steps: [change('Set the same value on all servers.')],
     weight: 'cause',
+  },
+  {
+    id: 'rpc-connection-limit',
+    words: ['maximum RPC connections', 'rpc_max_conns_per_client exceeded'],
+    meaning:
+      'The server rejected a connection, because the caller’s address already had as many as rpc_max_conns_per_client allows. Raft calls count, too.',
+    steps: [
+      look(
+        'Compare the number of connections from the caller’s address with rpc_max_conns_per_client, on each server.',
+      ),
+      change('Close the connections that are not needed, or raise that limit.'),
+    ],
+    // The caller can be a client.
+    weight: 'symptom',
   },
   {
     id: 'offline-too-long',
