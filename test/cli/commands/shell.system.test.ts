@@ -1,7 +1,8 @@
+import { once } from 'node:events';
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { text as readText } from 'node:stream/consumers';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { eventually } from '../../support/eventually.ts';
 import { runWhitewater } from '../run-whitewater.ts';
 import { hasTerminal, TypedShell } from '../typed-shell.ts';
@@ -35,6 +36,25 @@ beforeAll(async () => {
 afterAll(() => {
   node.close();
   node.closeAllConnections();
+});
+
+it('The shell kills a node through another one, also if only that node knows a leader yet', async () => {
+  const asked: string[] = [];
+  const members: object[] = [];
+  for (const id of ['n1', 'n2']) {
+    const server = createServer((request, response) => {
+      if (request.method === 'POST') asked.push(`${id} ${request.url}`);
+      response.statusCode = request.url === '/ready' && id === 'n1' ? 503 : 200;
+      response.end(JSON.stringify({ term: 1, leader: 'n2', members }));
+    }).listen(0, '127.0.0.1');
+    onTestFinished(() => void server.close().closeAllConnections());
+    await once(server, 'listening');
+    const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+    members.push({ node: id, role: 'voter', address, addresses: [address] });
+  }
+  const [{ address }] = members as [{ address: string }];
+  expect(await runWhitewater(['shell', '--url', address], {}, 'kill 2\n')).toMatchObject({ code: 0 });
+  expect(asked).toEqual(['n1 /processes/n2/kill']);
 });
 
 // readline pauses its input when 1,024 lines wait.

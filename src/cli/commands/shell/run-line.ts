@@ -25,6 +25,7 @@ import {
   requireSuccess,
   snapshotRequest,
   withMember,
+  undefinedIfFailed,
 } from '../../client/connection.ts';
 import type { RemoteClusterClient } from './remote-cluster-client.ts';
 import { EXIT, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';
@@ -205,6 +206,8 @@ async function runOperation(operation: Operation, context: ShellContext): Promis
   }
 }
 
+const HEALTH_TIMEOUT_MS = 2_000;
+
 const processesSchema = v.looseObject({ processes: v.array(v.looseObject({ node: v.string(), status: v.string() })) });
 
 /** Prints one result for all nodes. It stops at the first node that is refused, and says what was done until then. */
@@ -231,12 +234,22 @@ async function runOnSeveral(command: SeveralNodes, context: ShellContext): Promi
 }
 
 async function changeProcess(verb: string, node: NodeId, context: ShellContext): ReturnType<typeof requireSuccess> {
-  // A node that is killed or paused does not answer, so another one takes the request if it can.
-  const { members } = context.members;
-  const asked = [...members.filter((one) => one.node !== node), ...members.filter((one) => one.node === node)];
-  const urls = [...asked.flatMap((member) => memberUrls(context.flags, member)), context.client.url];
-  const client = await connect(context.flags, urls);
+  const client = await connectBeside(node, context);
   return requireSuccess(client, { method: 'POST', path: `/processes/${node}/${verb}` }).finally(() => client.close());
+}
+
+/** A node that is killed or paused does not answer, so another one takes the request if one responds, with or without a leader. */
+async function connectBeside(node: NodeId, { flags, members: { members }, client }: ShellContext): Promise<HttpClient> {
+  const listUrls = (isOwn: boolean): readonly string[] =>
+    members.flatMap((member) => ((member.node === node) === isOwn ? memberUrls(flags, member) : []));
+  const urls = listUrls(false);
+  if (urls.length > 0) {
+    const others = await connect(flags, urls);
+    const health = { method: 'GET', path: '/health', timeoutMs: HEALTH_TIMEOUT_MS };
+    if ((await undefinedIfFailed(requireSuccess(others, health))) !== undefined) return others;
+    others.close();
+  }
+  return connect(flags, [...listUrls(true), client.url]);
 }
 
 async function runAction(action: Action, context: ShellContext): Promise<number> {
