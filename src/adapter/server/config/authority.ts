@@ -8,10 +8,11 @@ import type { Authority } from './cluster-config.ts';
 const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 
 /**
- * No certificate expires (RFC 5280, 4.1.2.5), because every node has the key of the authority and could renew it anyway. The early start
- * also suits a machine whose clock is wrong.
+ * No certificate expires (RFC 5280, 4.1.2.5), because every node has the key of the authority and could renew it anyway. The start suits
+ * a board without a battery, whose clock begins in 1970. It must stay before July 2019: Apple's systems refuse a server's certificate
+ * that starts later and lasts more than 825 days.
  */
-const VALIDITY = { notBefore: new Date('2000-01-01T00:00:00Z'), notAfter: new Date('9999-12-31T23:59:59Z') };
+const VALIDITY = { notBefore: new Date('1970-01-01T00:00:00Z'), notAfter: new Date('9999-12-31T23:59:59Z') };
 
 /** Creates the certificate authority of a new cluster. */
 export async function createAuthority(): Promise<Required<Authority>> {
