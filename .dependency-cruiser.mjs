@@ -254,6 +254,7 @@ const layers = {
     'disk/', // The database, its journal and marker, free space, the format of backups
     'net/', // Listening, connection limits, errors of the API, the HTTP client
     'peers/', // The WebSockets between nodes
+    'credentials/', // The token, peer secret and certificates of a running node, and their files
     'node/', // The running node: identity, membership, status, its own clients
     'api/', // HTTP routes, guards, metrics, and the sockets of clients and pages
     'library/', // `RaftClient`, and the methods and errors that it shares with `RaftStore`

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { countOf } from '../../src/core/base/text.ts';
 import * as limits from '../../src/adapter/server/config/limits.ts';
 import { startServer } from '../adapter/server/api/running-server.ts';
+import { fetchAsUser } from '../adapter/server/api/as-user.ts';
 
 type Rows = readonly (readonly string[])[];
 
@@ -34,7 +35,7 @@ export function formatLimit(name: string, value: number): string {
 export async function listMetrics(): Promise<Rows> {
   const { url, close } = await startServer();
   try {
-    const text = await (await fetch(`${url}/metrics`)).text();
+    const text = await (await fetchAsUser(`${url}/metrics`)).text();
     return [...text.matchAll(/^# HELP (whitewater_\w+) (.*)$/gm)].map(([, name, help = '']) => [`\`${name}\``, help]);
   } finally {
     await close();

@@ -4,7 +4,8 @@ import type { Duplex } from 'node:stream';
 import { WebSocketServer } from 'ws';
 import { MACHINE_PATH, type MachineState, MAX_MACHINE_FRAME_BYTES } from '../protocol/hosted/machine-protocol.ts';
 import { HOSTED_PAGE_MARK } from '../protocol/served-page-mark.ts';
-import { type CallerRules, checkCaller, publicRoutes } from '../server/api/guards.ts';
+import { checkCaller, publicRoutes } from '../server/api/guards.ts';
+import type { ClientCredentials } from '../server/credentials/credentials.ts';
 import { createLimitedServer } from '../server/api/limited-server.ts';
 import { createPageHandler, markServedPage } from '../server/api/page.ts';
 import { formatHostPort, type HostPort } from '../server/config/addresses.ts';
@@ -48,7 +49,7 @@ export class MachineServer {
   readonly #limiter: ConnectionLimiter;
   #machine: HostedMachine | undefined;
   /** Until it serves a cluster, no caller has the token. */
-  #rules: CallerRules = { token: createSecret(), tls: undefined };
+  #rules: ClientCredentials = { token: createSecret(), tls: undefined };
 
   private constructor(address: HostPort, limits: ServerLimits, pageFolder: string) {
     this.#handlePage = createPageHandler(pageFolder, (html) => markServedPage(html, HOSTED_PAGE_MARK));

@@ -16,7 +16,8 @@ import { type CheckedRange, StoreMethods } from './library/store-methods.ts';
 import { NodeServer } from './node-server.ts';
 import { errorMessage } from '../../core/base/errors.ts';
 import { copyText } from './node/copy-text.ts';
-import { readTlsFiles, type TlsCredentials } from './config/tls-files.ts';
+import type { NodeConfig } from './credentials/credentials.ts';
+import { TlsFileError } from './credentials/resolve-credentials.ts';
 import { formatHostPort } from './config/addresses.ts';
 
 export { RaftClient, type RaftClientOptions } from './library/raft-client.ts';
@@ -138,8 +139,7 @@ const temporaryRefusals: ReadonlySet<unknown> = new Set<MembershipRefusal>([
 export class RaftStore extends StoreMethods {
   readonly #server: NodeServer;
   readonly #client: AsyncClient;
-  readonly #config: ClusterConfig;
-  readonly #tls: TlsCredentials | undefined;
+  readonly #config: NodeConfig;
   readonly #listeners: { readonly [Name in keyof RaftStoreEvents]: Set<RaftStoreEvents[Name]> } = {
     leader: new Set(),
     change: new Set(),
@@ -156,16 +156,15 @@ export class RaftStore extends StoreMethods {
   #end: RaftStoreError | undefined;
   #closed: Promise<void> | undefined;
 
-  private constructor(server: NodeServer, config: ClusterConfig, tls: TlsCredentials | undefined) {
+  private constructor(server: NodeServer) {
     super();
     // JavaScript has no private constructors.
     if (!(server instanceof NodeServer)) {
       throw invalidOption('Create a store with await RaftStore.start(options), not with new.');
     }
     this.#server = server;
-    this.#config = config;
-    this.#tls = tls;
-    this.#client = localClient(server.node, config);
+    this.#config = server.config;
+    this.#client = localClient(server.node, server.config);
     this.#lister = new KeyLister(server.node);
     if (server.node.store.lastApplied > 0) {
       this.#startIndex = Infinity;
@@ -205,9 +204,6 @@ export class RaftStore extends StoreMethods {
     }
     const exposure = checkExposure(config, id);
     if (exposure !== undefined) throw invalidOption(exposure);
-    const credentials = config.tls === undefined ? { tls: undefined } : await readTlsFiles(config.tls, id);
-    if ('error' in credentials) throw invalidOption(credentials.error);
-    const { tls } = credentials;
     const earlyWarnings: string[] = [];
     let warn = (message: string): void => void earlyWarnings.push(message);
     const logger = pino({ level: 'warn' }, { write: (line) => warn(v.parse(logLineSchema, JSON.parse(line)).msg) });
@@ -215,15 +211,15 @@ export class RaftStore extends StoreMethods {
     const server = await NodeServer.start({
       config,
       id,
-      tls,
       logger,
       joins,
       version: '',
       supervision: undefined,
     }).catch((cause: unknown) => {
+      if (cause instanceof TlsFileError) throw invalidOption(cause.message);
       throw new RaftStoreError('WHITEWATER_START_FAILED', errorMessage(cause), { cause });
     });
-    const store = new RaftStore(server, server.config, tls);
+    const store = new RaftStore(server);
     // Deferred, so that the caller can add its listeners first, and no listener runs during a turn of the node.
     warn = (message) => void setImmediate(() => store.#emit('warning', (listener) => listener(message)));
     for (const message of earlyWarnings) warn(message);
@@ -412,10 +408,10 @@ export class RaftStore extends StoreMethods {
     deadlineMs: number,
   ): Promise<{ readonly response: HttpResponse; readonly answer: (field: string) => unknown }> {
     this.requireOpen();
-    const scheme = this.#tls === undefined ? 'http' : 'https';
+    const { token, tls } = this.#config;
+    const scheme = tls === undefined ? 'http' : 'https';
     const urls = (await this.#findPeers(deadlineMs)).map((address) => `${scheme}://${address}`);
-    const { token } = this.#config;
-    const client = new HttpClient({ urls, token, tls: this.#tls, keepAlive: false, prefersReadyNode: true });
+    const client = new HttpClient({ urls, token, tls, keepAlive: false, prefersReadyNode: true });
     const response = await client.send(request).catch((error: unknown) => {
       if (!(error instanceof NoResponseError)) throw error;
       throw new RaftStoreError(error.wasNeverSent ? 'WHITEWATER_UNAVAILABLE' : 'WHITEWATER_TIMEOUT', error.message);

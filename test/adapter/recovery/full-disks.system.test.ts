@@ -5,6 +5,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest
 import { runInProcess } from '../../cli/run-in-process.ts';
 import { type RunningServer, startServer } from '../server/api/running-server.ts';
 import { mountSmallDisk } from '../server/process/small-disk.ts';
+import { fetchAsUser } from '../server/api/as-user.ts';
 
 const small = mountSmallDisk(1_048_576);
 const full = small?.path ?? '';
@@ -17,7 +18,7 @@ beforeAll(async () => {
   backup = join(root, 'backup');
   server = await startServer();
   for (let key = 0; key < 40; key += 1) {
-    await fetch(`${server.url}/kv/${key}`, { method: 'PUT', body: String(key % 10).repeat(60_000) });
+    await fetchAsUser(`${server.url}/kv/${key}`, { method: 'PUT', body: String(key % 10).repeat(60_000) });
   }
   expect(await runInProcess(['backup', backup, '--url', server.url])).toMatchObject({ code: 0 });
 });

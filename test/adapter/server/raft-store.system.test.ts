@@ -384,7 +384,12 @@ describe('RaftStore', () => {
     await using store = await RaftStore.start({ ...options, id: 'n1', peerSecret: 'one-secret-of-the-peers' });
     const warnings: string[] = [];
     store.on('warning', (message) => warnings.push(message));
-    await using _other = await RaftStore.start({ ...options, id: 'n2', peerSecret: 'another-secret-of-the-peers' });
+    await using _other = await RaftStore.start({
+      ...options,
+      id: 'n2',
+      folder: `${options.folder}-other`,
+      peerSecret: 'another-secret-of-the-peers',
+    });
     await eventually('a warning names the secret', () => warnings.find((message) => message.includes('secret')));
   });
 

@@ -31,8 +31,8 @@ async function startCluster() {
   const logs = new Map<string, string>();
   const start = async (id: string, joins = false) => {
     const logger = pino({ level: 'warn' }, { write: (line: string) => void logs.set(id, (logs.get(id) ?? '') + line) });
-    const options = { config: read.config, id, joins, logger, tls: undefined, version: '1', supervision: undefined };
-    const server = await NodeServer.open(options);
+    const options = { config: read.config, id, joins, logger, version: '1', supervision: undefined };
+    const server = await NodeServer.start(options);
     servers.set(id, server);
     return server.node;
   };

@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { type RunningServer, startServer } from '../../adapter/server/api/running-server.ts';
 import { openPage } from '../support/browser.ts';
+import { fetchAsUser } from '../../adapter/server/api/as-user.ts';
 
 /** The frame shows the browser's error page, whose source has many ordinary words. */
 const VALUE = 'stored-7f3a9c';
@@ -14,9 +15,9 @@ beforeAll(async () => {
 });
 afterAll(() => node.close());
 
-it('another website can neither frame a value of a node without a token, nor learn whether its key exists', async () => {
-  await fetch(`${node.url}/kv/stored`, { method: 'PUT', body: VALUE });
-  expect(await (await fetch(`${node.url}/kv/stored`)).text()).toBe(VALUE);
+it('another website can neither frame a value of a node, nor learn whether its key exists', async () => {
+  await fetchAsUser(`${node.url}/kv/stored`, { method: 'PUT', body: VALUE });
+  expect(await (await fetchAsUser(`${node.url}/kv/stored`)).text()).toBe(VALUE);
   const site = createServer((_request, response) => {
     response.setHeader('content-type', 'text/html').end(`<iframe name="value" src="${node.url}/kv/stored"></iframe>`);
   });

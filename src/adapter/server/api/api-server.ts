@@ -76,7 +76,7 @@ export class ApiServer {
     });
     addGuards(app, config, limiter, options.handlePage);
     addKvRoutes(app, node, client, scheduler);
-    addClusterRoutes(app, node, options.tls);
+    addClusterRoutes(app, node, config.tls);
     addBackupRoute(app, node, client, config);
     addEventStream(app, node);
     addSupervisionRoutes(app, options.supervision);
@@ -84,7 +84,10 @@ export class ApiServer {
     const openApi = JSON.stringify(buildOpenApi(options.version));
     app.get('/openapi.json', (_request, reply) => reply.type('application/json').send(openApi));
     const [first, ...others] = addresses;
-    await app.listen({ ...first, backlog: LISTEN_BACKLOG });
+    // Fastify does not know that a server from our factory has TLS.
+    const listenTextResolver = (url: string): string =>
+      `Server listening at ${config.tls === undefined ? url : url.replace('http:', 'https:')}`;
+    await app.listen({ ...first, backlog: LISTEN_BACKLOG, listenTextResolver });
     const listeners = await openListeners(app.server, others).catch(async (error: unknown) => {
       await app.close();
       throw error;

@@ -16,8 +16,8 @@ interface PageAccess {
 }
 
 /**
- * Lets playgrounds watch and control a node over WebSockets on `/attach`. A page proves the token in its first frames. If there is
- * none, the caller has checked the origin and the certificate.
+ * Lets playgrounds watch and control a node over WebSockets on `/attach`. A page proves the token in its first frames. With
+ * `BY_CERTIFICATE`, the caller has checked the origin and the certificate.
  */
 export class AttachServer {
   readonly #options: AttachOptions;

@@ -47,10 +47,13 @@ const TAB_SILENCE_MS = 4_000;
 const GOING_AWAY = 1001;
 const TRY_AGAIN_LATER = 1013;
 
+/** In place of a token: the server passes on only the upgrade requests that have a certificate of the cluster's authority. */
+export const BY_CERTIFICATE: unique symbol = Symbol('by certificate');
+
 export interface AttachOptions {
   readonly node: AttachableNode;
-  /** The secret that pages must know. Default: none. */
-  readonly token?: string | undefined;
+  /** The secret that pages must know. */
+  readonly token: string | typeof BY_CERTIFICATE;
   /** Undefined if the node's process is not supervised. */
   readonly supervision?: Pick<Supervision, 'states' | 'subscribe' | 'findCommand'> | undefined;
 }
@@ -195,7 +198,7 @@ export class AttachedPage {
     if (this.#attempt !== undefined) return this.#reject('Only the first frame may be hello.');
     if (version !== ATTACH_VERSION) return this.#reject(describeOtherVersion(version));
     this.isMemberOnly = isMemberOnly;
-    if (this.#options.token === undefined) return this.#attach();
+    if (this.#options.token === BY_CERTIFICATE) return this.#attach();
     this.#attempt = { node: this.#node.id, pageNonce, nodeNonce: createNonce() };
     this.#send({ type: 'challenge', node: this.#node.id, nonce: this.#attempt.nodeNonce });
   }
@@ -203,7 +206,7 @@ export class AttachedPage {
   #checkProof({ proof }: Frame<'proof'>): void {
     const { token } = this.#options;
     const attempt = this.#attempt;
-    if (token === undefined || attempt === undefined) return this.#reject('The first frame must be hello.');
+    if (typeof token !== 'string' || attempt === undefined) return this.#reject('The first frame must be hello.');
     if (!matchesToken(proof, proveToken(token, 'page', attempt))) {
       return this.#reject(`The token is wrong. The right one is ${TOKEN_PLACE}`);
     }

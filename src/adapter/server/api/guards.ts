@@ -2,7 +2,7 @@ import type { FastifyBaseLogger, FastifyError, FastifyInstance, FastifyReply, Fa
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { isIP } from 'node:net';
 import { MAX_KEY_BYTES } from '../../../core/kv/command.ts';
-import type { ClusterConfig } from '../config/cluster-config.ts';
+import type { ClientCredentials, NodeConfig } from '../credentials/credentials.ts';
 import type { PageHandler } from './page.ts';
 import { Problem, problemTypes, sendProblem, tooManyConnections } from '../net/problem.ts';
 import { hasVerifiedCertificate } from '../peers/handshake.ts';
@@ -20,7 +20,7 @@ export const publicRoutes: ReadonlySet<string> = new Set(['/health', '/ready', '
  */
 export function addGuards(
   app: FastifyInstance,
-  rules: ClusterConfig,
+  rules: NodeConfig,
   limiter: ConnectionLimiter,
   handlePage: PageHandler | undefined,
 ): void {
@@ -113,7 +113,7 @@ export function toProblem({ statusCode = 500, code }: Pick<FastifyError, 'status
 }
 
 /** The part of the configuration that decides who may send requests. */
-export type AccessRules = Pick<ClusterConfig, 'token' | 'tls' | 'origins' | 'nodes'>;
+export type AccessRules = ClientCredentials & Pick<NodeConfig, 'origins' | 'nodes'>;
 
 /**
  * Returns a problem if a cluster without a token is addressed by a foreign name. Otherwise a website could let its own name resolve
@@ -176,12 +176,9 @@ function hasToken({ headers: { authorization = '' } }: Pick<Caller, 'headers'>, 
   return isRight;
 }
 
-export type CallerRules = Pick<ClusterConfig, 'token' | 'tokenFile' | 'tls'>;
-
 /** Returns a problem if the caller has neither the token nor a verified certificate. */
-export function checkCaller(request: Caller, { token, tokenFile, tls }: CallerRules): Problem | undefined {
+export function checkCaller(request: Caller, { token, tokenFile, tls }: ClientCredentials): Problem | undefined {
   const { socket } = request;
-  if (token === undefined && tls === undefined) return undefined;
   if (token !== undefined && hasToken(request, token)) return undefined;
   if (tls !== undefined && hasVerifiedCertificate(socket)) return undefined;
   const credentials = token === undefined ? 'a certificate signed by the cluster’s CA' : 'Authorization: Bearer TOKEN';
@@ -221,7 +218,7 @@ export function checkTargetLength({ url = '' }: IncomingMessage): Problem | unde
 }
 
 /** No public route reads a query. Even within {@link MAX_TARGET_BYTES}, a parsed query can take twice the memory of a path. */
-export function discardUnusedQuery(request: IncomingMessage, rules: CallerRules): void {
+export function discardUnusedQuery(request: IncomingMessage, rules: ClientCredentials): void {
   const { url = '' } = request;
   const start = url.search(/[?#]/);
   if (start >= 0 && checkCaller(request, rules) !== undefined) request.url = url.slice(0, start);
@@ -252,7 +249,7 @@ export function isChunked({ headers }: IncomingMessage): boolean {
 }
 
 /** No route reads the body of a stranger or of a GET request. Chunks take time even if they are discarded, so their connection ends. */
-export function discardUnusedBody(request: IncomingMessage, response: ServerResponse, rules: CallerRules): void {
+export function discardUnusedBody(request: IncomingMessage, response: ServerResponse, rules: ClientCredentials): void {
   if (!isChunked(request) && request.headers['content-length'] === undefined) return;
   if (request.method !== 'GET' && checkCaller(request, rules) === undefined) return;
   request.resume();

@@ -5,13 +5,12 @@ import { ATTACH_PATH } from '../../protocol/attach-protocol.ts';
 import { checkHost, checkOrigin, logFailure, toProblem } from './guards.ts';
 import { createLimitedServer } from './limited-server.ts';
 import { addBodyParser } from './request-body.ts';
-import { type ClusterConfig, requestsCertificates } from '../config/cluster-config.ts';
+import { type NodeConfig, requestsCertificates } from '../credentials/credentials.ts';
 import { MAX_TARGET_BYTES } from '../config/limits.ts';
 import type { ConnectionLimiter } from '../net/connection-limiter.ts';
 import { defaultHeaders, Problem, refuseUpgrade, sendProblem, tooManyConnections } from '../net/problem.ts';
 import { MIN_COUNTED_BYTES, UnreadResponses } from '../net/unread-responses.ts';
 import { PEER_PATH } from '../peers/handshake.ts';
-import type { TlsCredentials } from '../config/tls-files.ts';
 
 /**
  * Handles an upgrade request to a valid host. It checks the credentials itself, and then calls `takePlace`. That returns a problem if
@@ -25,8 +24,7 @@ export type UpgradeHandler = (
 ) => void;
 
 export interface HttpOptions {
-  readonly config: ClusterConfig;
-  readonly tls: TlsCredentials | undefined;
+  readonly config: NodeConfig;
   /** Receives no keys, values or tokens. */
   readonly logger: FastifyBaseLogger;
   /** By path, such as /peer. */
@@ -46,7 +44,8 @@ export const tlsProtocol = {
 const headerFields = Object.entries(defaultHeaders);
 
 function createHttpServer(options: HttpOptions, limiter: ConnectionLimiter, handler: RequestListener): Server {
-  const { config, tls, logger } = options;
+  const { config, logger } = options;
+  const { tls } = config;
   return createLimitedServer({
     // Clients without a certificate may still have a token.
     tls: tls && { ...tls, ...tlsProtocol, requestCert: requestsCertificates(config), rejectUnauthorized: false },

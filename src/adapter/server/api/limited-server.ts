@@ -3,6 +3,7 @@ import { createServer as createSecureServer } from 'node:https';
 import type { Duplex } from 'node:stream';
 import type { TlsOptions } from 'node:tls';
 import { KEEP_ALIVE_MS, MAX_HEADERS, MAX_PIPELINED_REQUESTS } from '../config/limits.ts';
+import type { ClientCredentials } from '../credentials/credentials.ts';
 import type { ConnectionLimiter } from '../net/connection-limiter.ts';
 import { socketSettings } from '../net/listeners.ts';
 import { refuseMalformedRequests } from '../net/malformed-requests.ts';
@@ -10,7 +11,6 @@ import { OpenResponses } from '../net/open-responses.ts';
 import { refuseUpgrade, respondWithProblem } from '../net/problem.ts';
 import { DeclinedOffers } from '../net/upgrade-offers.ts';
 import {
-  type CallerRules,
   checkCaller,
   checkHeaderCount,
   checkTargetLength,
@@ -26,7 +26,7 @@ interface LimitedServerOptions {
   readonly requestMs: number;
   readonly limiter: ConnectionLimiter;
   /** Called for each request, because a host that starts over has a new token. */
-  readonly getRules: () => CallerRules;
+  readonly getRules: () => ClientCredentials;
   /** Also gets the requests that offer an upgrade to another protocol than WebSocket. */
   readonly onRequest: RequestListener;
   readonly onWebSocket: (request: IncomingMessage, socket: Duplex, head: Buffer) => void;

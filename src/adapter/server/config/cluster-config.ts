@@ -73,12 +73,10 @@ export interface ClusterConfig {
   readonly warnings?: readonly string[];
   /** The secret of clients. */
   readonly token: string | undefined;
-  /** The file with the token, if the node has derived that. */
-  readonly tokenFile?: string;
   /** The secret of the nodes. Undefined: nodes with `tls` use their certificates, others a secret in the data folder. */
   readonly peerSecret: string | undefined;
   readonly tls: TlsFiles | undefined;
-  /** `whitewater serve` issues the files of `tls` from it. */
+  /** In place of `tls`: each node issues its certificate from it. */
   readonly authority?: Authority | undefined;
   /** Origins of other websites that may send requests. `*` stands for all. */
   readonly origins: readonly string[];
@@ -215,11 +213,3 @@ export const clusterSchema = v.strictObject(
 );
 
 export type ClusterFile = v.InferOutput<typeof clusterSchema>;
-
-/**
- * Returns true if nodes ask callers for certificates, which they do only if a secret is missing. Node.js processes the certificates of a
- * stranger before any code of ours can refuse them, and that can take seconds.
- */
-export function requestsCertificates({ token, peerSecret, tls }: ClusterConfig): boolean {
-  return tls !== undefined && (token === undefined || peerSecret === undefined);
-}

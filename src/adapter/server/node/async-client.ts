@@ -334,7 +334,7 @@ interface LocalClientOptions {
 /** The client of a process that runs a node. It sends all requests to that node, which forwards commands to the leader. */
 export function localClient(
   node: Pick<ServedNode, 'id' | 'request' | 'core' | 'store' | 'removal' | 'subscribe' | 'isQuotaFixed'>,
-  { run, limits }: ClusterConfig,
+  { run, limits }: Pick<ClusterConfig, 'run' | 'limits'>,
   { maxQueued = limits.waiting, schedule = (attempt) => attempt() }: LocalClientOptions = {},
 ): AsyncClient {
   // The listener stays if the reply is lost, so it must not share a closure with the message and its value.

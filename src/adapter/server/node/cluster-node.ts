@@ -22,7 +22,7 @@ import { Transport } from '../peers/transport.ts';
 import { ClusterAdmission } from './cluster-admission.ts';
 import { LeadershipHandover } from './leadership-handover.ts';
 import { DATA_HEAP_BYTES, MAX_PENDING_APPENDS, MAX_WAITING_CHARACTERS } from '../system/memory-limits.ts';
-import { NodeDisk, UnsavedDataError } from '../disk/node-disk.ts';
+import { type NodeDisk, UnsavedDataError } from '../disk/node-disk.ts';
 import { describeReplacement, PEER_DISKS, PeerDisks } from './peer-disks.ts';
 import { type NodeStatus, statusOf } from './node-status.ts';
 import { clusterRequestId, PendingClientRequests, type ReplyListener } from './pending-requests.ts';
@@ -57,7 +57,7 @@ export interface ClusterNodeOptions {
   readonly addresses: ReadonlyMap<NodeId, readonly string[]>;
   /** Timeouts and limits, the same on every node. Its nodes and clients are ignored, and without `faults` its links and disks. */
   readonly config: RunConfig;
-  /** The node's own folder. It is created if it does not exist. */
+  /** The node's own folder. */
   readonly folder: string;
   /** The secret by which peers recognise each other. It is never sent. Without it, `tls` must be given. */
   readonly peerSecret?: string | undefined;
@@ -310,19 +310,15 @@ export class ClusterNode {
     });
   }
 
-  /**
-   * Starts a node on its folder. Rejects with a StorageError that says what to do if the folder cannot be used, and with a
-   * RangeError if a name is not valid.
-   */
-  static async open(options: ClusterNodeOptions): Promise<ClusterNode> {
-    const { id, cluster, members, folder, peerSecret, tls } = options;
-    if ((peerSecret ?? tls) === undefined) throw new RangeError('A node needs a peer secret or a certificate.');
-    const invalid = [id, ...members].find((name: unknown) => !isNodeName(name));
-    if (invalid !== undefined) {
-      throw new RangeError(`A node's name is n and a number, such as n1, not ${JSON.stringify(invalid)}.`);
-    }
-    const disk = await NodeDisk.open(folder, { cluster, node: id });
+  /** Starts a node on the open disk of its folder, which it then owns. Rejects with a RangeError if a name is not valid. */
+  static async open(options: ClusterNodeOptions, disk: NodeDisk): Promise<ClusterNode> {
+    const { id, members, folder, peerSecret, tls } = options;
     try {
+      if ((peerSecret ?? tls) === undefined) throw new RangeError('A node needs a peer secret or a certificate.');
+      const invalid = [id, ...members].find((name: unknown) => !isNodeName(name));
+      if (invalid !== undefined) {
+        throw new RangeError(`A node's name is n and a number, such as n1, not ${JSON.stringify(invalid)}.`);
+      }
       await nameLegacyCluster(disk, members);
       return new ClusterNode(options, disk, await PeerDisks.open(join(folder, PEER_DISKS)));
     } catch (error) {

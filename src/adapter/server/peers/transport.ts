@@ -372,14 +372,14 @@ export class Transport {
   #checkRequest(request: IncomingMessage, socket: Duplex): PeerIdentity | Rejection {
     const { id, tls, secret } = this.#options;
     if (this.#isClosed) return { status: 503, message: `${id} is stopping.` };
-    const needsCertificate = tls !== undefined && (secret === undefined || this.#options.isSecretEnough !== true);
+    const needsCertificate = secret === undefined || (tls !== undefined && this.#options.isSecretEnough !== true);
     if (needsCertificate && !hasVerifiedCertificate(socket)) {
       return { status: 401, message: `${id} requires a certificate from the cluster's authority.` };
     }
     const peer = checkDialer(request.headers, this.#options.self(), secret, this.#challenges);
     if ('status' in peer) return peer;
     const hosts = this.#links.get(peer.id)?.dialer.addresses ?? [];
-    if (tls !== undefined && secret === undefined && !namesHost(socket, hosts.length > 0 ? hosts : peer.addresses)) {
+    if (secret === undefined && !namesHost(socket, hosts.length > 0 ? hosts : peer.addresses)) {
       const problem = `The certificate of ${peer.id} does not name its host as a subjectAltName, or is only for clients.`;
       const advice = `Use another one, or set peerSecret. If ${peer.id} has moved, restart ${id} with the new address.`;
       return { status: 401, message: `${problem} ${advice}` };

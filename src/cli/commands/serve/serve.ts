@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { StorageError } from '../../../core/driver/ports.ts';
 import type { NodeId } from '../../../core/raft/types.ts';
-import { type ClusterConfig, DEFAULT_CONFIG, type TlsFiles } from '../../../adapter/server/config/cluster-config.ts';
+import { DEFAULT_CONFIG } from '../../../adapter/server/config/cluster-config.ts';
 import { chooseDataFolder } from '../../../adapter/server/disk/choose-data-folder.ts';
 import { checkExposure, readConfigFile } from '../../../adapter/server/config/read-config.ts';
 import { followParent } from '../../../adapter/server/node/hosting.ts';
@@ -10,12 +10,13 @@ import { SupervisedProcess, SUPERVISION_VERSION } from '../../../adapter/server/
 import { EXIT, reportError, type Terminal } from '../../terminal/terminal.ts';
 import { ListenError, NodeServer, type NodeServerOptions } from '../../../adapter/server/node-server.ts';
 import { errorMessage } from '../../../core/base/errors.ts';
-import { prepareCertificate } from './own-certificate.ts';
 import { checkListenName, findOwnNode } from './own-node.ts';
 import { tuneV8 } from './tune-v8.ts';
 import { onStopSignal } from '../../terminal/signals.ts';
 import { createNodeLogger, logLevels } from '../../../adapter/server/system/node-logger.ts';
-import { readTlsFiles } from '../../../adapter/server/config/tls-files.ts';
+import { SharedFileError } from '../../../adapter/server/credentials/credential-files.ts';
+import type { NodeConfig } from '../../../adapter/server/credentials/credentials.ts';
+import { TlsFileError } from '../../../adapter/server/credentials/resolve-credentials.ts';
 import { formatHostPort } from '../../../adapter/server/config/addresses.ts';
 
 /** How long a node that has stopped waits until its log is read, milliseconds. */
@@ -59,7 +60,7 @@ export async function serve(flags: ServeFlags, version: string, terminal: Termin
   };
   const prepared = await prepare(flags, version, supervisor);
   if ('error' in prepared) return failToStart(prepared.error);
-  const { config, id, tls, logger } = prepared;
+  const { config, id, logger } = prepared;
   let server: NodeServer;
   try {
     server = await NodeServer.start(prepared);
@@ -68,10 +69,12 @@ export async function serve(flags: ServeFlags, version: string, terminal: Termin
       const recover = 'Without a majority of intact disks, use whitewater recover.';
       return failToStart(`${error.message} ${describeReplacement(id)} ${recover}`, EXIT.stopped);
     }
-    const isExplained = error instanceof StorageError || error instanceof ListenError;
-    return failToStart(isExplained ? error.message : `${id} could not be started: ${errorMessage(error)}`);
+    const isExplained = [StorageError, ListenError, TlsFileError, SharedFileError].some(
+      (kind) => error instanceof kind,
+    );
+    return failToStart(isExplained ? errorMessage(error) : `${id} could not be started: ${errorMessage(error)}`);
   }
-  const scheme = tls === undefined ? 'http' : 'https';
+  const scheme = server.config.tls === undefined ? 'http' : 'https';
   const urls = (config.nodes.get(id)?.addresses ?? []).map((address) => `${scheme}://${formatHostPort(address)}`);
   const [url = ''] = urls;
   if (flags.json === true) terminal.out(`${JSON.stringify({ type: 'listening', node: id, url, urls })}\n`);
@@ -108,7 +111,7 @@ export async function serve(flags: ServeFlags, version: string, terminal: Termin
 }
 
 /** Says how to open a page that needs a token. The token itself goes only to a terminal, because other output ends up in logs. */
-function describePage(url: string, { token, tokenVariable, tokenFile }: ClusterConfig, path: string): string {
+function describePage(url: string, { token, tokenVariable, tokenFile }: NodeConfig, path: string): string {
   if (token === undefined) return '';
   // Containers get their secrets from variables, and Docker logs even the output to a terminal.
   const variable = token === process.env['WHITEWATER_TOKEN'] ? 'WHITEWATER_TOKEN' : tokenVariable;
@@ -145,31 +148,16 @@ async function prepare(
   for (const warning of config.warnings ?? []) logger.warn({}, warning);
   const { dataFolder, warning } = chooseDataFolder(config, id);
   if (warning !== undefined) logger.warn({}, warning);
-  const files = await findTlsFiles({ ...config, dataFolder }, id);
-  if (files !== undefined && 'error' in files) return files;
-  const tls = files === undefined ? { tls: undefined } : await readTlsFiles(files, id);
-  if ('error' in tls) return tls;
   return {
-    config: { ...config, dataFolder, tls: files },
+    config: { ...config, dataFolder },
     id,
     joins: flags.join === true,
-    ...tls,
+    // Only a start that issues a certificate loads that code.
+    issueCertificate: async (...request) =>
+      (await import('../../../adapter/server/config/authority.ts')).issueCertificate(...request),
     version,
     supervision,
     isHosted: flags.hosted === true,
     logger,
   };
-}
-
-async function findTlsFiles(
-  config: ClusterConfig,
-  id: NodeId,
-): Promise<TlsFiles | undefined | { readonly error: string }> {
-  if (config.authority === undefined) return config.tls;
-  try {
-    return await prepareCertificate(config, config.authority, id);
-  } catch (error) {
-    if (error instanceof ListenError) return { error: error.message };
-    return { error: `${id} could not issue its certificate: ${errorMessage(error)}` };
-  }
 }

@@ -4,6 +4,7 @@ import { PerformanceObserver } from 'node:perf_hooks';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { eventually } from '../../../support/eventually.ts';
 import { type RunningServer, startServer } from './running-server.ts';
+import { fetchAsUser, findAuthorization } from './as-user.ts';
 
 let node: RunningServer;
 beforeAll(async () => {
@@ -50,20 +51,20 @@ describe('GET /openapi.json', () => {
 
 describe('The HTTP API', () => {
   it('returns the status of the node, the members of the cluster and the entries of the log', async () => {
-    await fetch(`${node.url}/kv/x`, { method: 'PUT', body: '1' });
-    expect(await (await fetch(`${node.url}/status`)).json()).toMatchObject({ id: 'n1', role: 'leader', keys: 1 });
-    expect(await (await fetch(`${node.url}/members`)).json()).toMatchObject({
+    await fetchAsUser(`${node.url}/kv/x`, { method: 'PUT', body: '1' });
+    expect(await (await fetchAsUser(`${node.url}/status`)).json()).toMatchObject({ id: 'n1', role: 'leader', keys: 1 });
+    expect(await (await fetchAsUser(`${node.url}/members`)).json()).toMatchObject({
       leader: 'n1',
       members: [{ node: 'n1', role: 'voter', address: `127.0.0.1:${node.port}` }],
     });
-    const { entries } = (await (await fetch(`${node.url}/log?from=2&limit=1`)).json()) as { entries: unknown[] };
+    const { entries } = (await (await fetchAsUser(`${node.url}/log?from=2&limit=1`)).json()) as { entries: unknown[] };
     expect(entries).toMatchObject([{ index: 2, type: 'command', command: { operation: { type: 'set', key: 'x' } } }]);
   });
 
   it('refuses a change of the voters with a field that it does not know', async () => {
     const body = JSON.stringify({ voters: ['n1'], leavesByItself: false });
     const headers = { 'Content-Type': 'application/json' };
-    const response = await fetch(`${node.url}/members`, { method: 'PUT', headers, body });
+    const response = await fetchAsUser(`${node.url}/members`, { method: 'PUT', headers, body });
     expect(response.status).toBe(400);
     expect(await response.text()).toContain('leavesByItself is not a known field.');
   });
@@ -74,7 +75,7 @@ describe('The HTTP API', () => {
   });
 
   it('returns metrics in the format of Prometheus', async () => {
-    const response = await fetch(`${node.url}/metrics`);
+    const response = await fetchAsUser(`${node.url}/metrics`);
     const text = await response.text();
     expect(response.headers.get('content-type')).toContain('text/plain');
     expect(text).toContain('whitewater_is_leader{node="n1"} 1');
@@ -83,8 +84,8 @@ describe('The HTTP API', () => {
   });
 
   it('types growing counts as counters, and reports the same count at each request', async () => {
-    await fetch(`${node.url}/metrics`).then((response) => response.text());
-    const text = await (await fetch(`${node.url}/metrics`)).text();
+    await fetchAsUser(`${node.url}/metrics`).then((response) => response.text());
+    const text = await (await fetchAsUser(`${node.url}/metrics`)).text();
     const counters = [...text.matchAll(/^# TYPE whitewater_(\w+) counter$/gm)].map(([, name]) => name);
     expect(counters).toEqual(['elections', 'elections_won', 'disk_writes', 'messages_sent', 'messages_lost']);
     expect(text).toContain('whitewater_elections_won{node="n1"} 1\n');
@@ -95,12 +96,12 @@ describe('The HTTP API', () => {
     await (await startServer()).close();
     expect(observe).not.toHaveBeenCalled();
     observe.mockRestore();
-    expect(await (await fetch(`${node.url}/metrics`)).text()).toContain('process_cpu_seconds_total{node="n1"}');
+    expect(await (await fetchAsUser(`${node.url}/metrics`)).text()).toContain('process_cpu_seconds_total{node="n1"}');
   });
 
   it('refuses invalid changes of members, leadership and processes with a reason', async () => {
     const post = async (path: string, body: unknown, method: 'POST' | 'PATCH' | 'DELETE' = 'POST'): Promise<unknown> =>
-      (await fetch(`${node.url}${path}`, { method, body: JSON.stringify(body) })).json();
+      (await fetchAsUser(`${node.url}${path}`, { method, body: JSON.stringify(body) })).json();
     expect(await post('/members', { node: 'six' })).toMatchObject({
       detail: 'node must be a node such as n1, but is "six".',
     });
@@ -118,13 +119,13 @@ describe('The HTTP API', () => {
 /** Sends a GET request. Resolves to the response, whose body is still open. */
 function openStream(path: string, headers = {}): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
-    get(`${node.url}${path}`, { headers }, resolve).on('error', reject);
+    get(`${node.url}${path}`, { headers: { ...findAuthorization(node.url), ...headers } }, resolve).on('error', reject);
   });
 }
 
 describe('GET /events', () => {
   it('sends the reasons of events if the query has words', async () => {
-    const lines = (await (await fetch(`${node.url}/events?words&recent&end`)).text()).trim().split('\n');
+    const lines = (await (await fetchAsUser(`${node.url}/events?words&recent&end`)).text()).trim().split('\n');
     const events = lines.map((line) => JSON.parse(line) as { reason?: string });
     expect(events.some(({ reason }) => reason !== undefined)).toBe(true);
   });
@@ -135,7 +136,7 @@ describe('GET /events', () => {
       await openStream('/events?words', { accept: 'text/event-stream' }),
     ];
     const stringify = vi.spyOn(JSON, 'stringify');
-    await fetch(`${node.url}/kv/described`, { method: 'PUT', body: '1' });
+    await fetchAsUser(`${node.url}/kv/described`, { method: 'PUT', body: '1' });
     await Promise.all(streams.map((stream) => once(stream, 'data')));
     const events = stringify.mock.results
       .map(({ value }) => String(value))
@@ -154,7 +155,7 @@ describe('GET /events', () => {
         texts[at] += text;
       });
     }
-    await fetch(`${node.url}/kv/seen`, { method: 'PUT', body: '1' });
+    await fetchAsUser(`${node.url}/kv/seen`, { method: 'PUT', body: '1' });
     await eventually('both streams have the event', () =>
       texts.every((text) => text.includes('"applied"')) ? true : undefined,
     );
@@ -174,27 +175,27 @@ describe('GET /events', () => {
   it('limits the size of recent events, keeps the latest and reports how many it drops', async () => {
     const value = 'x'.repeat(60_000);
     const write = (_: unknown, at: number): Promise<Response> =>
-      fetch(`${node.url}/kv/large-${at}`, { method: 'PUT', body: value });
+      fetchAsUser(`${node.url}/kv/large-${at}`, { method: 'PUT', body: value });
     for (let round = 0; round < 3; round++) await Promise.all(Array.from({ length: 60 }, write));
-    const recent = await (await fetch(`${node.url}/events?recent&end`)).text();
+    const recent = await (await fetchAsUser(`${node.url}/events?recent&end`)).text();
     expect(recent.length).toBeLessThan(8_500_000);
     expect(recent.length).toBeGreaterThan(7_500_000);
     const [first = '', ...lines] = recent.trimEnd().split('\n');
     expect(first).toMatch(/^\{"dropped":[1-9]\d*\}$/);
     expect(lines.filter((line) => line.includes('"applied"')).at(-1)).toContain('"large-');
-    const log = await (await fetch(`${node.url}/log`)).text();
+    const log = await (await fetchAsUser(`${node.url}/log`)).text();
     expect(log.length).toBeLessThan(9_000_000);
   });
 
   it('sends fewer recent events if there are many listeners, which share the memory', async () => {
     const streams = await Promise.all(Array.from({ length: 15 }, () => openStream('/events')));
-    const recent = await (await fetch(`${node.url}/events?recent&end`)).text();
+    const recent = await (await fetchAsUser(`${node.url}/events?recent&end`)).text();
     expect(recent.length).toBeLessThan(1_200_000);
     for (const stream of streams) stream.destroy();
   });
 
   it('serves 32 listeners, refuses the next one, and does not count a HEAD request', async () => {
-    expect((await fetch(`${node.url}/events`, { method: 'HEAD' })).status).toBe(404);
+    expect((await fetchAsUser(`${node.url}/events`, { method: 'HEAD' })).status).toBe(404);
     // The node may not have noticed yet that the listeners of earlier tests are gone.
     const listen = (): Promise<IncomingMessage> =>
       eventually('the listener is accepted', async () => {
@@ -204,7 +205,7 @@ describe('GET /events', () => {
         return undefined;
       });
     const streams = await Promise.all(Array.from({ length: 32 }, listen));
-    const refused = await fetch(`${node.url}/events`);
+    const refused = await fetchAsUser(`${node.url}/events`);
     expect(await refused.json()).toMatchObject({ type: 'urn:whitewater:problem:too-many-listeners', status: 503 });
     for (const stream of streams) stream.destroy();
     await eventually('a new listener is accepted', async () => {
@@ -219,7 +220,7 @@ describe('GET /events', () => {
     stream.pause();
     const value = 'x'.repeat(60_000);
     const write = (_: unknown, at: number): Promise<Response> =>
-      fetch(`${node.url}/kv/flood-${at}`, { method: 'PUT', body: value });
+      fetchAsUser(`${node.url}/kv/flood-${at}`, { method: 'PUT', body: value });
     for (let round = 0; round < 10; round++) await Promise.all(Array.from({ length: 30 }, write));
     let [rest, hasDropped] = ['', false];
     stream.setEncoding('utf8').on('data', (text: string) => {
@@ -229,7 +230,7 @@ describe('GET /events', () => {
     });
     stream.resume();
     await eventually('the listener gets the number of dropped events', async () => {
-      await fetch(`${node.url}/kv/after`, { method: 'PUT', body: '1' });
+      await fetchAsUser(`${node.url}/kv/after`, { method: 'PUT', body: '1' });
       return hasDropped ? true : undefined;
     });
     stream.destroy();
@@ -240,7 +241,7 @@ it('A node that stops answers the writes in progress, and refuses new ones and r
   const stopping = await startServer('client: { attemptTimeoutMs: 600000, deadlineMs: 600000 }');
   const write = async (sequence: number): Promise<number> => {
     const headers = { 'whitewater-client': 'c', 'whitewater-sequence': `${sequence}` };
-    return (await fetch(`${stopping.url}/kv/k`, { method: 'PUT', headers, body: 'v' })).status;
+    return (await fetchAsUser(`${stopping.url}/kv/k`, { method: 'PUT', headers, body: 'v' })).status;
   };
   const { node: own, api } = stopping.server;
   const [request, drain] = [own.request.bind(own), api.drain.bind(api)];

@@ -10,6 +10,7 @@ import { defaultRunConfig } from '../../../../src/core/run/run.ts';
 import { ListeningNodes } from '../node/listening-nodes.ts';
 import { defaultRun } from '../../../../src/core/driver/real-node-config.ts';
 import { AttachServer } from '../../../../src/adapter/server/api/attach-server.ts';
+import { BY_CERTIFICATE } from '../../../../src/adapter/server/api/attached-page.ts';
 
 const timerFrames: FrameSource = (callback) => {
   const timer = setInterval(() => callback(performance.now()), 10);
@@ -109,7 +110,14 @@ export class AttachedNodes {
     if (node === undefined) throw new Error(`${id} does not run.`);
     const { token, isSupervised = true } = this.#options;
     const supervision = isSupervised ? this.#supervision : undefined;
-    this.servers.set(id, new AttachServer({ node: new AttachableClusterNode(node, supervision), token, supervision }));
+    this.servers.set(
+      id,
+      new AttachServer({
+        node: new AttachableClusterNode(node, supervision),
+        token: token ?? BY_CERTIFICATE,
+        supervision,
+      }),
+    );
     this.#setStatus(id, 'up');
   }
 

@@ -1,7 +1,7 @@
 import { EventEmitter, once } from 'node:events';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { WebSocket } from 'ws';
-import { AttachedPage } from '../../../../src/adapter/server/api/attached-page.ts';
+import { AttachedPage, BY_CERTIFICATE } from '../../../../src/adapter/server/api/attached-page.ts';
 import type { AttachableNode } from '../../../../src/adapter/server/api/attachable-cluster-node.ts';
 import { ATTACH_PATH, ATTACH_VERSION, type NodeFrame } from '../../../../src/adapter/protocol/attach-protocol.ts';
 import { eventually } from '../../../support/eventually.ts';
@@ -104,7 +104,12 @@ describe('A page that does not send hello', () => {
       close,
     });
     const node = { id: 'n1', faults: undefined } as unknown as AttachableNode;
-    const page = new AttachedPage(socket as unknown as WebSocket, { node }, new Set(), () => true);
+    const page = new AttachedPage(
+      socket as unknown as WebSocket,
+      { node, token: BY_CERTIFICATE },
+      new Set(),
+      () => true,
+    );
     vi.advanceTimersByTime(9_999);
     expect(sent).toEqual([]);
     vi.advanceTimersByTime(1);

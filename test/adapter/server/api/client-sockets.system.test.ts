@@ -7,6 +7,7 @@ import { OWN_CLIENT_PREFIX } from '../../../../src/adapter/server/node/own-clien
 import { ClientFrames, decodeClientFrame } from '../../../../src/adapter/server/api/client-frames.ts';
 import { MAX_PENDING_CLIENT_REQUESTS } from '../../../../src/adapter/server/config/limits.ts';
 import { packr } from '../../../../src/adapter/server/peers/frame.ts';
+import { findAuthorization } from './as-user.ts';
 
 const MAX_PENDING_REQUESTS = 4_096;
 /** A node does not answer these commands. */
@@ -24,7 +25,7 @@ let frames: ClientFrames;
 
 beforeEach(async () => {
   node = await startServer();
-  socket = new WebSocket(`ws://127.0.0.1:${node.port}/client`);
+  socket = new WebSocket(`ws://127.0.0.1:${node.port}/client`, { headers: findAuthorization(node.url) });
   frames = new ClientFrames((frame) => socket.send(frame));
   await once(socket, 'open');
 });
@@ -71,7 +72,7 @@ describe('A connection on /client', () => {
   });
 
   it('opens with the headers that a RaftClient of 1.1.4 reads', async () => {
-    const other = new WebSocket(socket.url);
+    const other = new WebSocket(socket.url, { headers: findAuthorization(node.url) });
     const [upgrade] = await Promise.all([once(other, 'upgrade'), once(other, 'open')]);
     const { id, clusterId } = node.server.node.status();
     const headers = { 'whitewater-flat-messages': '1', 'whitewater-node': id, 'whitewater-cluster-id': clusterId };
@@ -79,7 +80,7 @@ describe('A connection on /client', () => {
   });
 
   it('ends if the unread replies of all clients exceed their limit, although its own do not', async () => {
-    const others = Array.from({ length: 4 }, () => new WebSocket(socket.url));
+    const others = Array.from({ length: 4 }, () => new WebSocket(socket.url, { headers: findAuthorization(node.url) }));
     await Promise.all(others.map((other) => once(other, 'open')));
     // The node reads the request while nothing is unread.
     const unread = vi.spyOn(WebSocket.prototype, 'bufferedAmount', 'get');

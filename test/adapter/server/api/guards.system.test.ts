@@ -1,5 +1,6 @@
 import { once } from 'node:events';
-import { request as rawRequest } from 'node:http';
+import { request as plainRequest } from 'node:http';
+import { request as secureRequest } from 'node:https';
 import { connect } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { WebSocket } from 'ws';
@@ -7,17 +8,23 @@ import { parseConfig } from '../../../../src/adapter/server/config/read-config.t
 import { checkHost } from '../../../../src/adapter/server/api/guards.ts';
 import { ATTACH_PATH, ATTACH_PROTOCOL, ATTACH_VERSION } from '../../../../src/adapter/protocol/attach-protocol.ts';
 import { type RunningServer, startServer } from './running-server.ts';
+import type { TlsCredentials } from '../../../../src/adapter/server/config/tls-files.ts';
+import { createCertificate } from '../../../support/create-certificate.ts';
 
 const token = 'the-token-of-this-test';
-let open: RunningServer;
+/** The certificate of the nodes without a token, and of their clients. */
+let tls: TlsCredentials;
+let certified: RunningServer;
 let guarded: RunningServer;
 beforeAll(async () => {
-  [open, guarded] = await Promise.all([
-    startServer(),
+  const own = await createCertificate('CN=localhost', { isAuthority: true, hosts: ['127.0.0.1'] });
+  tls = { ...own, ca: own.cert };
+  [certified, guarded] = await Promise.all([
+    startServer('', tls),
     startServer(`token: ${token}\norigins: ["https://page.example"]\n`),
   ]);
 });
-afterAll(() => Promise.all([open.close(), guarded.close()]));
+afterAll(() => Promise.all([certified.close(), guarded.close()]));
 
 interface ProblemBody {
   readonly type: string;
@@ -26,7 +33,7 @@ interface ProblemBody {
 
 /** Like fetch, but can also send headers that fetch forbids. */
 function send(
-  { port }: RunningServer,
+  { port, url }: RunningServer,
   path: string,
   headers: Readonly<Record<string, string>> = {},
   method = 'GET',
@@ -37,7 +44,9 @@ function send(
   readonly detail: string;
 }> {
   return new Promise((resolve, reject) => {
-    const sent = rawRequest({ host: '127.0.0.1', port, path, method, headers }, (response) => {
+    const request = url.startsWith('https:') ? secureRequest : plainRequest;
+    // The Host header need not be a name of the certificate.
+    const sent = request({ host: '127.0.0.1', port, path, method, headers, ...tls, servername: '' }, (response) => {
       let body = '';
       response.setEncoding('utf8').on('data', (text: string) => {
         body += text;
@@ -90,17 +99,17 @@ describe('The token', () => {
 
 describe('A web page', () => {
   it('can use a cluster without a token only if a node serves it, or if its origin is in the configuration', async () => {
-    expect((await send(open, '/status', { origin: open.url })).status).toBe(200);
+    expect((await send(certified, '/status', { origin: certified.url })).status).toBe(200);
     const foreign = ['https://evil.example', 'null', 'http://127.0.0.1.evil.example', 'https://page.example'];
     const local = [
       'http://localhost:5173',
-      `http://127.0.0.1:${open.port + 1}`,
+      `http://127.0.0.1:${certified.port + 1}`,
       `http://[::1]:5173`,
       'http://localhost',
     ];
     for (const origin of [...foreign, ...local, 'chrome-extension://127.0.0.1']) {
       for (const method of ['GET', 'PUT', 'OPTIONS']) {
-        expect(await send(open, '/kv/x', { origin }, method), `${method} from ${origin}`).toMatchObject({
+        expect(await send(certified, '/kv/x', { origin }, method), `${method} from ${origin}`).toMatchObject({
           status: 403,
           type: 'urn:whitewater:problem:forbidden-origin',
           detail: expect.stringContaining('set a token for the cluster, or add the page’s origin to origins') as string,
@@ -110,8 +119,8 @@ describe('A web page', () => {
   });
 
   it('is refused if its origin has more than a host and a port', async () => {
-    for (const origin of [`${open.url}/path`, open.url.replace('//', '//user@')]) {
-      expect((await send(open, '/status', { origin })).status, origin).toBe(403);
+    for (const origin of [`${certified.url}/path`, certified.url.replace('//', '//user@')]) {
+      expect((await send(certified, '/status', { origin })).status, origin).toBe(403);
     }
   });
 
@@ -133,7 +142,7 @@ describe('A web page', () => {
   });
 
   it('can use the API from any origin if the configuration allows all origins and has a token', async () => {
-    const all = await startServer('origins: ["*"]\n');
+    const all = await startServer('origins: ["*"]\n', tls);
     const allGuarded = await startServer(`origins: ["*"]\ntoken: ${token}\n`);
     const origin = 'https://anywhere.example';
     expect((await send(all, '/status', { origin })).status).toBe(403);
@@ -143,18 +152,21 @@ describe('A web page', () => {
   });
 
   it('cannot use the API through a foreign host name that resolves to this machine', async () => {
-    expect(await send(open, '/status', { host: `evil.example:${open.port}` })).toMatchObject({
+    expect(await send(certified, '/status', { host: `evil.example:${certified.port}` })).toMatchObject({
       status: 403,
       type: 'urn:whitewater:problem:forbidden-host',
     });
     for (const host of ['localhost', '10.1.2.3', '[fd00::1]']) {
-      expect((await send(open, '/status', { host: `${host}:${open.port}` })).status, host).toBe(200);
+      expect((await send(certified, '/status', { host: `${host}:${certified.port}` })).status, host).toBe(200);
     }
   });
 
   it('cannot open a WebSocket from a foreign origin', async () => {
     for (const path of ['/client', '/peer']) {
-      const socket = new WebSocket(`ws://127.0.0.1:${open.port}${path}`, { origin: 'http://localhost:5173' });
+      const socket = new WebSocket(`wss://127.0.0.1:${certified.port}${path}`, {
+        ...tls,
+        origin: 'http://localhost:5173',
+      });
       const status = await new Promise((resolve) => {
         socket.on('unexpected-response', (_request, response) => resolve(response.statusCode));
         socket.on('error', () => undefined);
@@ -166,16 +178,16 @@ describe('A web page', () => {
   it('can attach from another origin only with the token, and otherwise learns why it cannot', async () => {
     const hello = { type: 'hello', protocol: ATTACH_PROTOCOL, version: ATTACH_VERSION, nonce: 'aa' };
     /** The first frame that the page gets. */
-    const attach = async ({ port }: RunningServer, origin: string): Promise<unknown> => {
-      const socket = new WebSocket(`ws://127.0.0.1:${port}${ATTACH_PATH}`, { origin });
+    const attach = async ({ url }: RunningServer, origin: string): Promise<unknown> => {
+      const socket = new WebSocket(`${url.replace('http', 'ws')}${ATTACH_PATH}`, { ...tls, origin });
       socket.on('open', () => socket.send(JSON.stringify(hello)));
       const [data] = (await once(socket, 'message')) as [Buffer];
       socket.terminate();
       return JSON.parse(data.toString('utf8'));
     };
     const another = 'http://localhost:5173';
-    expect(await attach(open, open.url)).toMatchObject({ type: 'welcome' });
-    expect(await attach(open, another)).toEqual({
+    expect(await attach(certified, certified.url)).toMatchObject({ type: 'welcome' });
+    expect(await attach(certified, another)).toEqual({
       type: 'rejected',
       reason: expect.stringMatching(
         /^The page at http:\/\/localhost:5173 is not allowed to use this cluster.*set a token/,
@@ -189,11 +201,11 @@ describe('A web page', () => {
 
 describe('A request whose target is a whole URL', () => {
   it('is routed by its path, and its host replaces the Host header', async () => {
-    expect((await send(open, `${open.url}/health?x`, { host: 'evil.example' })).status).toBe(200);
-    expect((await send(open, 'http://evil.example/health')).type).toBe('urn:whitewater:problem:forbidden-host');
-    expect((await send(open, `${open.url}?x`, {}, 'POST')).detail).toBe('There is no POST /.');
-    expect((await send(open, '//localhost/health')).detail).toBe('There is no GET //localhost/health.');
-    expect((await send(open, '/kv/config/b')).detail).toContain('Write a slash in a key as %2F.');
+    expect((await send(certified, `${certified.url}/health?x`, { host: 'evil.example' })).status).toBe(200);
+    expect((await send(certified, 'http://evil.example/health')).type).toBe('urn:whitewater:problem:forbidden-host');
+    expect((await send(certified, `${certified.url}?x`, {}, 'POST')).detail).toBe('There is no POST /.');
+    expect((await send(certified, '//localhost/health')).detail).toBe('There is no GET //localhost/health.');
+    expect((await send(certified, '/kv/config/b')).detail).toContain('Write a slash in a key as %2F.');
   });
 
   it('is refused unless it has a short and plain host', async () => {
@@ -211,13 +223,13 @@ describe('The host of a request', () => {
     const read = parseConfig('nodes: { n1: "DB.example:4101", n2: "[2001:DB8:0::1]:4101" }', 'cluster.yml', {});
     if ('error' in read) throw new Error(read.error);
     for (const host of ['db.example:4101', 'DB.example:4101', '[2001:db8::1]:4101', '[2001:DB8:0::1]:4101']) {
-      expect(checkHost({ headers: { host } }, read.config), host).toBeUndefined();
+      expect(checkHost({ headers: { host } }, { ...read.config, token: undefined, tls }), host).toBeUndefined();
     }
   });
 
   it('does not reach the URL parser if it is a name', async () => {
     const canParse = vi.spyOn(URL, 'canParse');
-    await send(open, '/health', { host: 'stranger.example' });
+    await send(certified, '/health', { host: 'stranger.example' });
     await send(guarded, '/health', { origin: 'http://stranger.example' });
     const texts = canParse.mock.calls.join();
     canParse.mockRestore();
@@ -235,11 +247,11 @@ describe('Every response', () => {
 
   it('tells browsers neither to guess its type, nor to embed it elsewhere, nor to store it', async () => {
     const paths = ['/kv/x', '/status', '/metrics', '/health', '/events?end', '/openapi.json', '/nowhere', '/kv/%zz'];
-    for (const path of paths) expect((await send(open, path)).headers, path).toMatchObject(expected);
-    expect((await send(open, '/status', { host: 'evil.example' })).headers).toMatchObject(expected);
-    expect((await send(open, '/status', { origin: 'https://evil.example' })).headers).toMatchObject(expected);
+    for (const path of paths) expect((await send(certified, path)).headers, path).toMatchObject(expected);
+    expect((await send(certified, '/status', { host: 'evil.example' })).headers).toMatchObject(expected);
+    expect((await send(certified, '/status', { origin: 'https://evil.example' })).headers).toMatchObject(expected);
     expect((await send(guarded, '/status')).headers).toMatchObject(expected);
-    expect((await send(open, '/kv/x', { expect: 'something else' })).headers).toMatchObject(expected);
+    expect((await send(certified, '/kv/x', { expect: 'something else' })).headers).toMatchObject(expected);
   });
 
   it('does so too if it refuses an upgrade or a malformed request', async () => {
@@ -248,10 +260,10 @@ describe('Every response', () => {
       `GET /nowhere HTTP/1.1\r\n${upgrade}\r\n`,
       `GET /client HTTP/1.1\r\n${upgrade}\r\n`,
       `GET /attach HTTP/1.1\r\n${upgrade}\r\n`,
-      `GET /attach HTTP/1.1\r\n${upgrade.replace('localhost', 'evil.example')}\r\n`,
+      `GET /client HTTP/1.1\r\n${upgrade}origin: https://evil.example\r\n\r\n`,
       'not http at all\r\n\r\n',
     ]) {
-      const reply = (await sendBytes(open, request)).toLowerCase();
+      const reply = (await sendBytes(guarded, request)).toLowerCase();
       expect(reply).toMatch(/^http\/1\.1 4/);
       for (const [name, value] of Object.entries(expected)) {
         expect(reply, request).toContain(`\r\n${name}: ${value}\r\n`);
@@ -276,17 +288,17 @@ function sendBytes({ port }: RunningServer, bytes: string | Buffer): Promise<str
 
 describe('A malformed request', () => {
   it('gets one error response, and the node closes the connection', async () => {
-    expect(await sendBytes(open, 'not http at all\r\n\r\n')).toMatch(/^HTTP\/1\.1 400 .*bad-request/s);
+    expect(await sendBytes(guarded, 'not http at all\r\n\r\n')).toMatch(/^HTTP\/1\.1 400 .*bad-request/s);
     const long = `GET / HTTP/1.1\r\nhost: localhost\r\nx: ${'a'.repeat(100_000)}\r\n\r\n`;
-    expect(await sendBytes(open, long)).toMatch(/^HTTP\/1\.1 431 .*headers-too-large/s);
+    expect(await sendBytes(guarded, long)).toMatch(/^HTTP\/1\.1 431 .*headers-too-large/s);
     const both = 'PUT /kv/x HTTP/1.1\r\nhost: localhost\r\ncontent-length: 3\r\ntransfer-encoding: chunked\r\n\r\nabc';
-    expect(await sendBytes(open, both)).toMatch(/^HTTP\/1\.1 400 /);
+    expect(await sendBytes(guarded, both)).toMatch(/^HTTP\/1\.1 400 /);
   });
 
   it('times out if its body does not arrive within the limit', async () => {
     // No other test uses this node, because on a busy machine any request can take that long.
-    const hasty = await startServer('limits: { requestMs: 400 }\n');
-    const part = 'PUT /kv/slow HTTP/1.1\r\nhost: localhost\r\ncontent-length: 10\r\n\r\nabc';
+    const hasty = await startServer(`token: ${token}\nlimits: { requestMs: 400 }\n`);
+    const part = `PUT /kv/slow HTTP/1.1\r\nhost: localhost\r\nauthorization: ${bearer.authorization}\r\ncontent-length: 10\r\n\r\nabc`;
     expect(await sendBytes(hasty, part)).toMatch(/^HTTP\/1\.1 408 .*request-timeout/s);
     expect(hasty.server.node.store.size).toBe(0);
     await hasty.close();

@@ -4,12 +4,13 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { eventually } from '../../../support/eventually.ts';
 import { startServer } from './running-server.ts';
 import { sendText } from '../net/raw-connections.ts';
+import { fetchAsUser } from './as-user.ts';
 
 it('A node disconnects a client that sends many requests without waiting for the responses', async () => {
   const node = await startServer();
   const { socket } = sendText(node.port, 'GET /openapi.json HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n'.repeat(1_000));
   await new Promise((resolve) => socket.on('close', resolve));
-  expect((await fetch(`${node.url}/status`)).status).toBe(200);
+  expect((await fetchAsUser(`${node.url}/status`)).status).toBe(200);
   await node.close();
 });
 
@@ -49,12 +50,14 @@ it('A node gives its router only the queries of callers with the token', async (
 });
 
 describe('A connection', () => {
-  const put = 'PUT /kv/x HTTP/1.1\r\nHost: localhost\r\nContent-Length: 3\r\n\r\n';
-  const get = 'GET /kv/x HTTP/1.1\r\nHost: localhost\r\n\r\n';
+  const token = 'a-token-of-the-tests';
+  const fields = `Host: localhost\r\nAuthorization: Bearer ${token}\r\n`;
+  const put = `PUT /kv/x HTTP/1.1\r\n${fields}Content-Length: 3\r\n\r\n`;
+  const get = `GET /kv/x HTTP/1.1\r\n${fields}\r\n`;
   const statusesOf = (text: string): readonly string[] => text.match(/(?<=HTTP\/1\.1 )\d+/g) ?? [];
 
   it('gets the responses of all requests in order', async () => {
-    const node = await startServer();
+    const node = await startServer(`token: ${token}`);
     const { socket, received } = sendText(node.port, '');
     const expected: string[] = [];
     for (const [text, ...statuses] of [
@@ -74,7 +77,7 @@ describe('A connection', () => {
   });
 
   it('may send the next requests before the response', async () => {
-    const node = await startServer();
+    const node = await startServer(`token: ${token}`);
     const { socket, received } = sendText(node.port, `${put}one`);
     await new Promise((resolve) => setImmediate(resolve));
     socket.write(`${put}two`);

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { eventually } from '../../../support/eventually.ts';
 import { type RunningServer, startServer } from './running-server.ts';
+import { fetchAsUser } from './as-user.ts';
 
 let node: RunningServer;
 beforeAll(async () => {
@@ -9,7 +10,7 @@ beforeAll(async () => {
 afterAll(() => node.close());
 
 function requestKey(key: string, init: RequestInit = {}, more = ''): Promise<Response> {
-  return fetch(`${node.url}/kv/${encodeURIComponent(key)}${more}`, init);
+  return fetchAsUser(`${node.url}/kv/${encodeURIComponent(key)}${more}`, init);
 }
 
 interface Problem {
@@ -111,25 +112,25 @@ describe('/kv/{key}', () => {
       type: 'urn:whitewater:problem:refused',
       status: 409,
     });
-    expect(await parseProblem(await fetch(`${node.url}/kv/`))).toMatchObject({ status: 400 });
+    expect(await parseProblem(await fetchAsUser(`${node.url}/kv/`))).toMatchObject({ status: 400 });
   });
 
   it.each(['kv/a%zz', 'kv/100%', 'kv/%ff', 'kv/%E0%A4/append'])(
     'says how to write a % after the path %s',
     async (path) => {
       const method = path.endsWith('append') ? 'POST' : 'PUT';
-      expect(await parseProblem(await fetch(`${node.url}/${path}`, { method, body: '1' }))).toMatchObject({
+      expect(await parseProblem(await fetchAsUser(`${node.url}/${path}`, { method, body: '1' }))).toMatchObject({
         type: 'urn:whitewater:problem:bad-request',
         status: 400,
         detail: 'The path is not valid percent-encoded UTF-8; nothing was changed. Write a % as %25.',
       });
-      expect((await fetch(`${node.url}/kv/100%25`, { method: 'PUT', body: '1' })).ok).toBe(true);
+      expect((await fetchAsUser(`${node.url}/kv/100%25`, { method: 'PUT', body: '1' })).ok).toBe(true);
     },
   );
 
   it('answers writes of plain keys like those of percent-encoded keys', async () => {
     const answerTo = async (path: string, body: BodyInit): Promise<object> => {
-      const response = await fetch(`${node.url}/kv/${path}`, { method: 'PUT', body });
+      const response = await fetchAsUser(`${node.url}/kv/${path}`, { method: 'PUT', body });
       const { date: _date, 'whitewater-index': _index, ...headers } = Object.fromEntries(response.headers);
       return { status: response.status, headers, text: await response.text() };
     };
@@ -193,16 +194,19 @@ it('a write that is repeated after 1,100 other clients have written is executed 
 it('a store beyond its quota refuses writes with an error of their own, and accepts reads and deletes', async () => {
   const small = await startServer('quotaBytes: 20000\n');
   try {
-    const write = (): Promise<Response> => fetch(`${small.url}/kv/k`, { method: 'PUT', body: 'v'.repeat(20_000) });
+    const write = (): Promise<Response> =>
+      fetchAsUser(`${small.url}/kv/k`, { method: 'PUT', body: 'v'.repeat(20_000) });
     expect((await write()).status).toBe(204);
     expect(await parseProblem(await write())).toMatchObject({
       type: 'urn:whitewater:problem:no-space',
       status: 507,
       detail: 'The store has reached its quota of 20000 bytes. Delete keys, or raise quotaBytes and the heap.',
     });
-    expect((await fetch(`${small.url}/kv/k`)).status).toBe(200);
-    expect(await (await fetch(`${small.url}/metrics`)).text()).toMatch(/whitewater_store_bytes\{node="n1"\} 2\d{4}\n/);
-    expect((await fetch(`${small.url}/kv/k`, { method: 'DELETE' })).status).toBe(204);
+    expect((await fetchAsUser(`${small.url}/kv/k`)).status).toBe(200);
+    expect(await (await fetchAsUser(`${small.url}/metrics`)).text()).toMatch(
+      /whitewater_store_bytes\{node="n1"\} 2\d{4}\n/,
+    );
+    expect((await fetchAsUser(`${small.url}/kv/k`, { method: 'DELETE' })).status).toBe(204);
     expect((await write()).status).toBe(204);
   } finally {
     await small.close();
@@ -213,7 +217,7 @@ describe('/kv', () => {
   it('lists keys by prefix, in order and in parts', async () => {
     for (const key of ['list/b', 'list/a&c', 'list/a']) await requestKey(key, { method: 'PUT', body: 'v' });
     const list = async (query: Readonly<Record<string, string>>): Promise<unknown> =>
-      (await fetch(`${node.url}/kv?${new URLSearchParams(query).toString()}`)).json();
+      (await fetchAsUser(`${node.url}/kv?${new URLSearchParams(query).toString()}`)).json();
     expect(await list({ prefix: 'list/' })).toEqual({ keys: ['list/a', 'list/a&c', 'list/b'], more: false });
     expect(await list({ prefix: 'list/', limit: '2' })).toEqual({ keys: ['list/a', 'list/a&c'], more: true });
     expect(await list({ prefix: 'list/', after: 'list/a&c' })).toEqual({ keys: ['list/b'], more: false });
@@ -232,18 +236,18 @@ describe('A request that cannot be committed', () => {
     );
     try {
       await eventually('a write is committed before its short deadline', async () =>
-        (await fetch(`${alone.url}/kv/k`, { method: 'PUT', body: 'v' })).status === 204 ? true : undefined,
+        (await fetchAsUser(`${alone.url}/kv/k`, { method: 'PUT', body: 'v' })).status === 204 ? true : undefined,
       );
       vi.spyOn(alone.server.node.transport, 'findNode').mockReturnValue({ diskId: 'absent' });
-      const added = await fetch(`${alone.url}/members?force=true`, {
+      const added = await fetchAsUser(`${alone.url}/members?force=true`, {
         method: 'POST',
         body: JSON.stringify({ node: 'n2' }),
       });
       expect(added.status).toBe(202);
-      const lost = await parseProblem(await fetch(`${alone.url}/kv/k`, { method: 'PUT', body: 'v' }));
+      const lost = await parseProblem(await fetchAsUser(`${alone.url}/kv/k`, { method: 'PUT', body: 'v' }));
       expect(['outcome-unknown', 'not-executed'].map((type) => `urn:whitewater:problem:${type}`)).toContain(lost.type);
       expect(lost['outcome']).toBe(lost.status === 504 ? 'unknown' : 'not-executed');
-      const read = await parseProblem(await fetch(`${alone.url}/kv/k`));
+      const read = await parseProblem(await fetchAsUser(`${alone.url}/kv/k`));
       expect(read).toMatchObject({ type: 'urn:whitewater:problem:not-executed', status: 503, outcome: 'not-executed' });
     } finally {
       await alone.close();
@@ -255,7 +259,10 @@ it('a store without keys that sessions have filled advises to wait, and not to d
   const full = await startServer('quotaBytes: 20000');
   onTestFinished(() => full.close());
   const write = (client: number, method: string): Promise<Response> =>
-    fetch(`${full.url}/kv/k`, { method, headers: { 'whitewater-client': `job${client}`, 'whitewater-sequence': '1' } });
+    fetchAsUser(`${full.url}/kv/k`, {
+      method,
+      headers: { 'whitewater-client': `job${client}`, 'whitewater-sequence': '1' },
+    });
   let client = 0;
   while ((await write(client, 'PUT')).status === 204) client += 1;
   expect((await write(client + 1, 'DELETE')).status).toBe(204);

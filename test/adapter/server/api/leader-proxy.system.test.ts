@@ -5,6 +5,7 @@ import { eventually } from '../../../support/eventually.ts';
 import { proxyErrors, serveError } from '../../../support/server-errors.ts';
 import { patient, type RunningServer, startServers } from './running-server.ts';
 import { findRemoteLeader, forwardToLeader } from '../../../../src/adapter/server/api/leader-proxy.ts';
+import { fetchAsUser } from './as-user.ts';
 
 const token = 'the-token-of-this-test';
 const bearer = { authorization: `Bearer ${token}` };
@@ -163,7 +164,9 @@ describe('A node that knows no leader', () => {
     });
     expect(await answer.json()).toMatchObject({ type: 'urn:whitewater:problem:not-ready' });
     expect((await fetch(`${remaining.url}/health`)).status).toBe(200);
-    expect(await (await fetch(`${remaining.url}/metrics`)).text()).toContain('whitewater_has_leader{node="n1"} 0');
+    expect(await (await fetchAsUser(`${remaining.url}/metrics`)).text()).toContain(
+      'whitewater_has_leader{node="n1"} 0',
+    );
     await remaining.close();
   });
 });

@@ -10,11 +10,12 @@ import type { ClientReply } from '../../../../src/core/kv/client-message.ts';
 import { eventually } from '../../../support/eventually.ts';
 import { type RunningServer, startServer } from './running-server.ts';
 import { ClientFrames, decodeClientFrame } from '../../../../src/adapter/server/api/client-frames.ts';
+import { fetchAsUser, findAuthorization, findAuthorizationLine } from './as-user.ts';
 
 /** Starts a leader that cannot commit, because the second voter does not exist. Without check quorum it does not step down. */
 async function startStuckServer(more: string): Promise<RunningServer> {
   const node = await startServer(`members: [n1]\ncheckQuorum: false\n${more}`);
-  expect((await fetch(`${node.url}/kv/k`, { method: 'PUT', body: 'v' })).status).toBe(204);
+  expect((await fetchAsUser(`${node.url}/kv/k`, { method: 'PUT', body: 'v' })).status).toBe(204);
   vi.spyOn(node.server.node.transport, 'findNode').mockReturnValue({ diskId: 'absent' });
   const added = await node.server.node.changeMembership({ type: 'add-voter', node: 'n2', force: true });
   expect(added).toEqual({ type: 'accepted' });
@@ -22,11 +23,14 @@ async function startStuckServer(more: string): Promise<RunningServer> {
 }
 
 /** Requests a path and reads only the first bytes of the response. `rest` reads the others and returns how many bytes came in all. */
-async function readSlowly(port: number, path: string): Promise<{ readonly rest: () => Promise<number> }> {
+async function readSlowly(
+  { port, url }: RunningServer,
+  path: string,
+): Promise<{ readonly rest: () => Promise<number> }> {
   let bytes = 0;
   const socket = connect(port, '127.0.0.1').on('error', () => undefined);
   const closed = new Promise((resolve) => socket.on('close', resolve));
-  socket.write(`GET ${path} HTTP/1.1\r\nHost: 127.0.0.1\r\nConnection: close\r\n\r\n`);
+  socket.write(`GET ${path} HTTP/1.1\r\nHost: 127.0.0.1\r\n${findAuthorizationLine(url)}Connection: close\r\n\r\n`);
   await new Promise<void>((resolve) => {
     socket.on('data', (data: Buffer) => {
       if (bytes === 0) socket.pause();
@@ -47,7 +51,9 @@ async function readSlowly(port: number, path: string): Promise<{ readonly rest: 
 async function writeMuch({ url }: RunningServer): Promise<void> {
   const body = 'x'.repeat(65_536);
   // One after the other, so that the node answers each in time.
-  for (let at = 0; at < 128; at++) expect((await fetch(`${url}/kv/${at}`, { method: 'PUT', body })).status).toBe(204);
+  for (let at = 0; at < 128; at++) {
+    expect((await fetchAsUser(`${url}/kv/${at}`, { method: 'PUT', body })).status).toBe(204);
+  }
 }
 
 describe('A node', () => {
@@ -55,7 +61,7 @@ describe('A node', () => {
     const node = await startServer();
     await writeMuch(node);
     const readers: Awaited<ReturnType<typeof readSlowly>>[] = [];
-    for (let count = 0; count < 12; count++) readers.push(await readSlowly(node.port, '/log'));
+    for (let count = 0; count < 12; count++) readers.push(await readSlowly(node, '/log'));
     const bytes = await Promise.all(readers.map(({ rest }) => rest()));
     const whole = bytes.at(-1) ?? 0;
     expect(whole).toBeGreaterThan(8_000_000);
@@ -67,13 +73,13 @@ describe('A node', () => {
     const node = await startServer('limits: { requestMs: 600000 }\n');
     await writeMuch(node);
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'], shouldAdvanceTime: true });
-    const stalled = [await readSlowly(node.port, '/backup'), await readSlowly(node.port, '/backup')];
-    expect((await fetch(`${node.url}/backup`)).status).toBe(503);
+    const stalled = [await readSlowly(node, '/backup'), await readSlowly(node, '/backup')];
+    expect((await fetchAsUser(`${node.url}/backup`)).status).toBe(503);
     vi.advanceTimersByTime(600_000);
     vi.useRealTimers();
     // Both places are free only when both responses have ended.
     await eventually('two other backups run', async () => {
-      const others = await Promise.all([fetch(`${node.url}/backup`), fetch(`${node.url}/backup`)]);
+      const others = await Promise.all([fetchAsUser(`${node.url}/backup`), fetchAsUser(`${node.url}/backup`)]);
       await Promise.all(others.map(async ({ body }) => body?.cancel()));
       return others.every(({ status }) => status === 200) ? true : undefined;
     });
@@ -108,15 +114,15 @@ describe('A node', () => {
       'limits: { waiting: 3 }\nclient: { attemptTimeoutMs: 300, deadlineMs: 5000, retryDelayMs: 10 }\n',
     );
     const write = (): Promise<number> =>
-      fetch(`${node.url}/kv/k`, { method: 'PUT', body: 'x' }).then(({ status }) => status);
+      fetchAsUser(`${node.url}/kv/k`, { method: 'PUT', body: 'x' }).then(({ status }) => status);
     // Three are in flight, and three are queued.
     const waiting = Array.from({ length: 6 }, write);
     await eventually('all six wait', async () =>
-      (await (await fetch(`${node.url}/metrics`)).text()).includes('whitewater_waiting_requests{node="n1"} 6')
+      (await (await fetchAsUser(`${node.url}/metrics`)).text()).includes('whitewater_waiting_requests{node="n1"} 6')
         ? true
         : undefined,
     );
-    const refused = await fetch(`${node.url}/kv/k`, { method: 'PUT', body: 'x' });
+    const refused = await fetchAsUser(`${node.url}/kv/k`, { method: 'PUT', body: 'x' });
     expect(await refused.json()).toMatchObject({
       status: 503,
       outcome: 'not-executed',
@@ -133,22 +139,26 @@ describe('A node', () => {
     const node = await startStuckServer('limits: { waiting: 5, connections: 3 }\nclient: { deadlineMs: 600000 }\n');
     // Five are in flight, and three are queued.
     for (let count = 1; count <= 8; count++) {
-      const leaving = request(`${node.url}/kv/k`, { method: 'PUT', agent: false }).on('error', () => undefined);
+      const leaving = request(`${node.url}/kv/k`, {
+        method: 'PUT',
+        agent: false,
+        headers: findAuthorization(node.url),
+      }).on('error', () => undefined);
       leaving.end('x');
       await eventually('it waits', async () => {
-        const metrics = await (await fetch(`${node.url}/metrics`)).text();
+        const metrics = await (await fetchAsUser(`${node.url}/metrics`)).text();
         return metrics.includes(`whitewater_waiting_requests{node="n1"} ${count}`) || undefined;
       });
       leaving.destroy();
     }
-    const refused = await fetch(`${node.url}/kv/k`, { method: 'PUT', body: 'x' });
+    const refused = await fetchAsUser(`${node.url}/kv/k`, { method: 'PUT', body: 'x' });
     expect(await refused.text()).toContain('5 are in flight and 3 are queued');
     await node.close();
   });
 
   it('answers busy to the requests of one WebSocket beyond the limit', async () => {
     const node = await startStuckServer('');
-    const socket = new WebSocket(`ws://127.0.0.1:${node.port}/client`);
+    const socket = new WebSocket(`ws://127.0.0.1:${node.port}/client`, { headers: findAuthorization(node.url) });
     await new Promise((resolve) => socket.on('open', resolve));
     const replies: ClientReply[] = [];
     socket.on('message', (data: Buffer) => {
@@ -187,18 +197,18 @@ describe('A node', () => {
   it('accepts a request body of the maximum size and refuses one more byte', async () => {
     const node = await startServer('limits: { bodyBytes: 2000 }\n');
     const put = (bytes: number): Promise<Response> =>
-      fetch(`${node.url}/kv/k`, { method: 'PUT', body: 'x'.repeat(bytes) });
+      fetchAsUser(`${node.url}/kv/k`, { method: 'PUT', body: 'x'.repeat(bytes) });
     expect((await put(2_000)).status).toBe(204);
     const refused = await put(2_001);
     expect(await refused.json()).toMatchObject({ type: 'urn:whitewater:problem:too-large', status: 413 });
-    expect(await (await fetch(`${node.url}/kv/k`)).text()).toHaveLength(2_000);
+    expect(await (await fetchAsUser(`${node.url}/kv/k`)).text()).toHaveLength(2_000);
     await node.close();
   });
 
   it('closes a WebSocket that has 64 MiB of unread replies', async () => {
     const node = await startServer();
-    expect((await fetch(`${node.url}/kv/k`, { method: 'PUT', body: 'x'.repeat(65_536) })).status).toBe(204);
-    const socket = new WebSocket(`ws://127.0.0.1:${node.port}/client`);
+    expect((await fetchAsUser(`${node.url}/kv/k`, { method: 'PUT', body: 'x'.repeat(65_536) })).status).toBe(204);
+    const socket = new WebSocket(`ws://127.0.0.1:${node.port}/client`, { headers: findAuthorization(node.url) });
     await new Promise((resolve) => socket.on('open', resolve));
     socket.pause();
     const before = node.server.node.status().counts.inputs;
@@ -214,14 +224,14 @@ describe('A node', () => {
     const closed = new Promise((resolve) => socket.on('close', resolve).on('error', () => undefined));
     socket.resume();
     expect(await closed).toBe(1_006);
-    expect((await fetch(`${node.url}/kv/k`)).status).toBe(200);
+    expect((await fetchAsUser(`${node.url}/kv/k`)).status).toBe(200);
     await node.close();
   });
 
   it('stops reading requests from a WebSocket that does not read its replies', async () => {
     const node = await startServer();
-    expect((await fetch(`${node.url}/kv/k`, { method: 'PUT', body: 'x'.repeat(65_536) })).status).toBe(204);
-    const socket = new WebSocket(`ws://127.0.0.1:${node.port}/client`);
+    expect((await fetchAsUser(`${node.url}/kv/k`, { method: 'PUT', body: 'x'.repeat(65_536) })).status).toBe(204);
+    const socket = new WebSocket(`ws://127.0.0.1:${node.port}/client`, { headers: findAuthorization(node.url) });
     await new Promise((resolve) => socket.on('open', resolve));
     let closed = false;
     socket.on('close', () => {
@@ -254,7 +264,7 @@ describe('A node', () => {
   it('refuses to add a member whose address cannot be dialled', async () => {
     const node = await startServer();
     const body = JSON.stringify({ node: 'n2', address: '127.0.0.256:4102' });
-    expect((await fetch(`${node.url}/members`, { method: 'POST', body })).status).toBe(400);
+    expect((await fetchAsUser(`${node.url}/members`, { method: 'POST', body })).status).toBe(400);
     await node.close();
   });
 
@@ -305,12 +315,12 @@ describe('A node', () => {
     const socket = connect(node.port, '127.0.0.1');
     socket.write(
       ['/events?recent', '/backup', '/backup']
-        .map((path) => `GET ${path} HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n`)
+        .map((path) => `GET ${path} HTTP/1.1\r\nHost: 127.0.0.1\r\n${findAuthorizationLine(node.url)}\r\n`)
         .join(''),
     );
     await new Promise((resolve) => socket.once('data', resolve));
     socket.destroy();
-    expect((await fetch(`${node.url}/backup`)).status).toBe(200);
+    expect((await fetchAsUser(`${node.url}/backup`)).status).toBe(200);
     await node.close();
   });
 
@@ -322,7 +332,9 @@ describe('A node', () => {
       for (let at = 0; at < 400; at++) {
         const url = `${node.url}/kv/${prefix}-key-number-${at}?${'q'.repeat(2_000)}`;
         await new Promise((resolve) => {
-          request(url, { method: 'PUT' }, (response) => response.resume().on('end', resolve)).end();
+          request(url, { method: 'PUT', headers: findAuthorization(url) }, (response) =>
+            response.resume().on('end', resolve),
+          ).end();
         });
       }
       collectGarbage();

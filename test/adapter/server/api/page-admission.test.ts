@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ATTACH_VERSION, proveToken } from '../../../../src/adapter/protocol/attach-protocol.ts';
 import type { AttachableNode } from '../../../../src/adapter/server/api/attachable-cluster-node.ts';
-import { AttachedPage } from '../../../../src/adapter/server/api/attached-page.ts';
+import { AttachedPage, type AttachOptions, BY_CERTIFICATE } from '../../../../src/adapter/server/api/attached-page.ts';
 import { MAX_GREETING_BYTES } from '../../../../src/adapter/server/config/limits.ts';
 import { FakeSocket } from '../../../support/fake-socket.ts';
 
@@ -25,7 +25,7 @@ const node = {
 beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] }));
 afterEach(() => void vi.useRealTimers());
 
-function connect(token?: string, hasRoom = true): FakeSocket {
+function connect(token: AttachOptions['token'] = BY_CERTIFICATE, hasRoom = true): FakeSocket {
   const socket = new FakeSocket();
   const page = new AttachedPage(socket.asWebSocket(), { node, token }, new Set(), () => hasRoom);
   onTestFinished(() => page.close());
@@ -71,7 +71,10 @@ describe('A node', () => {
     expect(await ask(connect(), hello, MAX_GREETING_BYTES + 1)).toMatchObject({ type: 'rejected' });
     const socket = connect();
     expect(await ask(socket, hello, MAX_GREETING_BYTES)).toMatchObject({ type: 'welcome' });
-    expect(await ask(socket, ping, MAX_GREETING_BYTES + 1)).toMatchObject({ type: 'pong' });
+    socket.receive(ping, MAX_GREETING_BYTES + 1);
+    // Events can come first.
+    while (socket.isOpen && !socket.sent.some(({ type }) => type === 'pong')) await nextTurn();
+    expect(socket.isOpen).toBe(true);
   });
 
   it('rejects an unknown frame from a page that is attached', async () => {

@@ -1,4 +1,4 @@
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pino } from 'pino';
@@ -18,12 +18,18 @@ export interface RunningServer {
   readonly close: () => Promise<void>;
 }
 
-/** Starts a cluster of one node and waits until it leads. `more` has further lines of cluster.yml. */
+/** Starts a cluster of one node and waits until it leads. `more` has further lines of cluster.yml. `tls` is written to files, which that names. */
 export async function startServer(more = '', tls?: TlsCredentials): Promise<RunningServer> {
   const [node] = await startServers(1, more, tls);
   if (node === undefined) throw new Error('There is no node.');
   await eventually('the node leads', () => (node.server.node.status().role === 'leader' ? true : undefined));
   return node;
+}
+
+/** Returns the line of cluster.yml that names the files. */
+export async function writeTlsFiles(folder: string, tls: TlsCredentials): Promise<string> {
+  for (const name of ['cert', 'key', 'ca'] as const) await writeFile(join(folder, name), tls[name]);
+  return `tls: ${JSON.stringify({ cert: join(folder, 'cert'), key: join(folder, 'key'), ca: join(folder, 'ca') })}\n`;
 }
 
 /** The election timeouts and the heartbeat of a cluster, milliseconds. */
@@ -52,20 +58,20 @@ export async function startServers(
   const nodes = Array.from({ length: count }, (_, at) => ({ id: `n${at + 1}`, port: first + at }));
   const addresses = nodes.map(({ id, port }) => `${id}: "127.0.0.1:${port}"`).join(', ');
   const timeouts = `electionTimeoutMs: { min: ${min}, max: ${max} }\nheartbeatMs: ${heartbeat}`;
+  const tlsLine = tls === undefined ? '' : await writeTlsFiles(folder, tls);
   let running = count;
   return Promise.all(
     nodes.map(async ({ id, port }) => {
-      const text = `nodes: { ${addresses} }\n${timeouts}\ndata: data\n${typeof more === 'string' ? more : more(id)}`;
+      const text = `nodes: { ${addresses} }\n${timeouts}\ndata: data\n${tlsLine}${typeof more === 'string' ? more : more(id)}`;
       const read = parseConfig(text, join(folder, 'cluster.yml'), {});
       if ('error' in read) throw new Error(read.error);
       const { config } = read;
       let log = '';
       const logger = pino({ level: 'trace' }, { write: (line: string) => void (log += line) });
-      const server = await NodeServer.open({
+      const server = await NodeServer.start({
         config,
         id,
         joins: false,
-        tls,
         version: '1.2.3',
         supervision: undefined,
         logger,
@@ -73,7 +79,7 @@ export async function startServers(
       return {
         server,
         port,
-        url: `${tls === undefined ? 'http' : 'https'}://127.0.0.1:${port}`,
+        url: `${server.config.tls === undefined ? 'http' : 'https'}://127.0.0.1:${port}`,
         logged: () => log,
         close: async () => {
           await server.close();

@@ -13,8 +13,9 @@ import { NodeServer } from '../../../../src/adapter/server/node-server.ts';
 import { eventually } from '../../../support/eventually.ts';
 import { reservePorts } from '../../../support/free-ports.ts';
 import { createCertificates } from '../peers/certificates.ts';
-import type { TlsCredentials } from '../../../../src/adapter/server/config/tls-files.ts';
+import { writeTlsFiles } from './running-server.ts';
 import { hasSecondLoopback } from '../../../support/platform.ts';
+import { fetchAsUser } from './as-user.ts';
 
 let folder: string;
 const servers: NodeServer[] = [];
@@ -26,14 +27,14 @@ afterEach(async () => {
   await rm(folder, { recursive: true });
 });
 
-async function startServer(id: string, config: string, tls?: TlsCredentials): Promise<NodeServer> {
+async function startServer(id: string, config: string): Promise<NodeServer> {
   // On a busy machine, a follower with shorter timeouts forgets its leader and refuses requests.
   const timeouts = 'electionTimeoutMs: { min: 1000, max: 1200 }\nheartbeatMs: 50\n';
   const read = parseConfig(`${config}${timeouts}`, join(folder, 'cluster.yml'), {});
   if ('error' in read) throw new Error(read.error);
   const logger = pino({ level: 'silent' });
-  const options = { id, joins: false, tls, version: '', supervision: undefined, logger };
-  const server = await NodeServer.open({ ...options, config: read.config });
+  const options = { id, joins: false, version: '', supervision: undefined, logger };
+  const server = await NodeServer.start({ ...options, config: read.config });
   servers.push(server);
   return server;
 }
@@ -56,7 +57,11 @@ describe('A node with several addresses', () => {
     await waitUntilLeader(server);
     for (const host of hosts) {
       const url = `http://${host}:${port}`;
-      const written = await fetch(`${url}/kv/${host}`, { method: 'PUT', body: 'v', headers: { connection: 'close' } });
+      const written = await fetchAsUser(`${url}/kv/${host}`, {
+        method: 'PUT',
+        body: 'v',
+        headers: { connection: 'close' },
+      });
       expect(written.status).toBe(204);
       const client = await RaftClient.connect({ endpoints: url, client: { deadlineMs: 120_000 } });
       expect(await client.get(host)).toBe('v');
@@ -78,8 +83,8 @@ describe('A node with several addresses', () => {
   it.runIf(hasSecondLoopback)('serves each address over TLS', async () => {
     const { n1 } = await createCertificates();
     const port = await reservePorts(1);
-    const config = `nodes: { n1: [127.0.0.1:${port}, 127.0.0.2:${port}] }\ntls: { cert: a, key: b, ca: c }\n`;
-    await startServer('n1', config, n1);
+    const config = `nodes: { n1: [127.0.0.1:${port}, 127.0.0.2:${port}] }\n${await writeTlsFiles(folder, n1)}`;
+    await startServer('n1', config);
     for (const host of ['127.0.0.1', '127.0.0.2']) {
       // The certificate names only one of the addresses.
       const agent = new Agent({ ...n1, checkServerIdentity: () => undefined });
@@ -121,7 +126,7 @@ describe('A node with several addresses', () => {
         return known === 'n1' && isMember ? true : undefined;
       });
       const url = `http://127.0.0.2:${first + 1}`;
-      const added = await fetch(`${url}/members`, {
+      const added = await fetchAsUser(`${url}/members`, {
         method: 'POST',
         body: JSON.stringify({ node: 'n3', role: 'learner', address: ['10.9.0.3:4101', '10.9.1.3:4101'] }),
       });
@@ -134,13 +139,13 @@ describe('A node with several addresses', () => {
           { node: 'n3', address: '10.9.0.3:4101', addresses: ['10.9.0.3:4101', '10.9.1.3:4101'] },
         ],
       });
-      const { peers } = (await (await fetch(`${url}/status`)).json()) as { readonly peers: readonly unknown[] };
+      const { peers } = (await (await fetchAsUser(`${url}/status`)).json()) as { readonly peers: readonly unknown[] };
       expect(peers).toMatchObject([
         { id: 'n1', addresses: [closed, `127.0.0.2:${first}`], connected: true },
         { id: 'n3' },
       ]);
       // A client that used the second address of the follower is redirected to the second address of the leader.
-      const redirected = await fetch(`${url}/kv/k`, {
+      const redirected = await fetchAsUser(`${url}/kv/k`, {
         method: 'PUT',
         body: 'v',
         headers: { 'whitewater-route': 'redirect' },
@@ -154,7 +159,7 @@ describe('A node with several addresses', () => {
     const port = await reservePorts(1);
     const server = await startServer('n1', `nodes: { n1: 127.0.0.1:${port} }\n`);
     await waitUntilLeader(server);
-    const added = await fetch(`http://127.0.0.1:${port}/members`, {
+    const added = await fetchAsUser(`http://127.0.0.1:${port}/members`, {
       method: 'POST',
       body: JSON.stringify({ node: 'n3', address: ['10.9.0.3:4101', 'nowhere'] }),
     });

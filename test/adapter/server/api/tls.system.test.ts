@@ -17,7 +17,7 @@ import { RaftClient, RaftStore } from '../../../../src/adapter/server/raft-store
 import { NodeServer } from '../../../../src/adapter/server/node-server.ts';
 import { type CertificateOptions, createCertificate, type Pem } from '../../../support/create-certificate.ts';
 import { reservePorts } from '../../../support/free-ports.ts';
-import { type RunningServer, startServer } from './running-server.ts';
+import { type RunningServer, startServer, writeTlsFiles } from './running-server.ts';
 import { hasSecondLoopback } from '../../../support/platform.ts';
 
 /** Creates a self-signed certificate for this machine. */
@@ -30,7 +30,7 @@ let foreign: Pem;
 let node: RunningServer;
 beforeAll(async () => {
   [own, foreign] = await Promise.all([createSelfSigned(), createSelfSigned()]);
-  node = await startServer('tls: { cert: own.pem, key: own.pem, ca: own.pem }\n', { ...own, ca: own.cert });
+  node = await startServer('', { ...own, ca: own.cert });
 });
 afterAll(() => node.close());
 
@@ -52,7 +52,7 @@ describe('A node whose certificate is renewed', () => {
     await write('ca', ca);
     await Promise.all([write('cert', own.cert), write('key', own.key)]);
     const files = `tls: { cert: ${folder}/cert, key: ${folder}/key, ca: ${folder}/ca }\n`;
-    const renewed = await startServer(files, { ...own, ca });
+    const renewed = await startServer(files);
     const presented = (): Promise<string> =>
       new Promise((resolve, reject) => {
         const socket = connect({ port: renewed.port, host: '127.0.0.1', rejectUnauthorized: false }, () => {
@@ -103,8 +103,7 @@ describe('A node whose certificate is renewed', () => {
         ...(isOnlyForServers && { onlyFor: 'serverAuth' }),
       });
     const folder = await mkdtemp(join(tmpdir(), 'whitewater-tls-'));
-    const files = `tls: { cert: ${folder}/cert, key: ${folder}/key, ca: ${folder}/ca }\n`;
-    const renewed = await startServer(files, { ...own, ca: own.cert });
+    const renewed = await startServer(await writeTlsFiles(folder, { ...own, ca: own.cert }));
     const reload = async (tls: Pem & { readonly ca: string }): Promise<string> => {
       for (const name of ['cert', 'key', 'ca'] as const) await writeFile(join(folder, name), tls[name]);
       const before = renewed.logged().length;
@@ -145,12 +144,12 @@ describe('A node whose certificate is renewed', () => {
     const read = buildConfig(settings, folder);
     if ('error' in read) throw new Error(read.error);
     const { cert, key } = await createCertificate('CN=n1', { hosts: ['127.0.0.1', '127.0.0.2'] });
+    await writeFile(join(folder, 'own.pem'), `${cert}\n${key}`);
     let log = '';
-    const server = await NodeServer.open({
+    const server = await NodeServer.start({
       config: read.config,
       id: 'n1',
       joins: false,
-      tls: { cert, key, ca: cert },
       version: '',
       supervision: undefined,
       logger: pino({}, { write: (line: string) => void (log += line) }),
@@ -166,6 +165,10 @@ describe('A node whose certificate is renewed', () => {
 describe('A node with TLS and no token', () => {
   it('warns at its start that it needs a firewall', () => {
     expect(node.logged()).toContain('Protect its port with a firewall, or set both token and peerSecret.');
+  });
+
+  it('logs its address with https', () => {
+    expect(node.logged()).toContain(`Server listening at ${node.url}`);
   });
 
   it('accepts only requests with a certificate of its authority', async () => {
@@ -185,7 +188,7 @@ describe('A node with TLS and no token', () => {
   });
 
   it('closes without waiting for a connection that starts no handshake', async () => {
-    const settings = 'tls: { cert: own.pem, key: own.pem, ca: own.pem }\nlimits: { requestMs: 600000 }\n';
+    const settings = 'limits: { requestMs: 600000 }\n';
     const closing = await startServer(settings, { ...own, ca: own.cert });
     const silent = connectTcp(closing.port, '127.0.0.1');
     await once(silent, 'connect');

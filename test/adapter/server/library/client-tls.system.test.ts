@@ -34,7 +34,8 @@ async function startWithFiles(): Promise<{ node: RunningServer; tls: TlsCredenti
     await Promise.all((['ca', 'cert', 'key'] as const).map((name) => writeFile(tls[name], pem[name])));
     return pem;
   };
-  const node = await startServer(`tls: ${JSON.stringify(tls)}\n`, await renew());
+  await renew();
+  const node = await startServer(`tls: ${JSON.stringify(tls)}\n`);
   onTestFinished(node.close);
   return { node, tls, renew };
 }

@@ -12,6 +12,7 @@ import { startServer } from '../api/running-server.ts';
 import { MAX_IDLE_CONNECTIONS } from '../../../../src/adapter/server/config/limits.ts';
 import { ConnectionLimiter } from '../../../../src/adapter/server/net/connection-limiter.ts';
 import { sendText } from './raw-connections.ts';
+import { findAuthorization } from '../api/as-user.ts';
 
 const openConnections: { destroy(): void }[] = [];
 afterEach(() => {
@@ -40,19 +41,22 @@ async function request(port: number, path: string, headers: Readonly<Record<stri
 describe('A node whose clients use all connections', () => {
   it('accepts its peers and refuses more clients with 503', async () => {
     const node = await startServer(`limits: { connections: 3 }\npeerSecret: ${PEER_SECRET}\n`);
-    const clients = Array.from({ length: 3 }, () => new WebSocket(`ws://127.0.0.1:${node.port}/client`));
+    const clients = Array.from(
+      { length: 3 },
+      () => new WebSocket(`ws://127.0.0.1:${node.port}/client`, { headers: findAuthorization(node.url) }),
+    );
     for (const client of clients) openConnections.push({ destroy: () => client.terminate() });
     await Promise.all(clients.map((client) => new Promise((resolve) => client.on('open', resolve))));
-    expect(await request(node.port, '/status')).toBe(503);
+    expect(await request(node.port, '/status', findAuthorization(node.url))).toBe(503);
     expect(await request(node.port, '/health')).toBe(200);
-    const refused = new WebSocket(`ws://127.0.0.1:${node.port}/client`);
+    const refused = new WebSocket(`ws://127.0.0.1:${node.port}/client`, { headers: findAuthorization(node.url) });
     const why = await new Promise((resolve) => refused.on('error', ({ message }) => resolve(message)));
     expect(why).toBe('Unexpected server response: 503');
     const ids = Array.from({ length: 8 }, (_, at) => `n${at + 2}`);
     expect(await Promise.all(ids.map((id) => dial(node.port, id)))).toEqual(ids.map(() => 'connected'));
     clients[0]?.terminate();
     await eventually('a new client is accepted', async () =>
-      (await request(node.port, '/status')) === 200 ? true : undefined,
+      (await request(node.port, '/status', findAuthorization(node.url))) === 200 ? true : undefined,
     );
     await node.close();
   });
@@ -68,15 +72,15 @@ describe('A node whose clients use all connections', () => {
     // The node closes the connections that have been silent for longest.
     await eventually('the node has closed two hundred connections', () => (closed === 200 ? true : undefined));
     expect(await dial(node.port, 'n2')).toBe('connected');
-    expect(await request(node.port, '/status')).toBe(200);
+    expect(await request(node.port, '/status', findAuthorization(node.url))).toBe(200);
     await node.close();
   });
 });
 
 describe('A node with many WebSockets of strangers', () => {
-  const openAttach = (port: number, headers = ''): ReturnType<typeof sendText> => {
+  const openAttach = (port: number): ReturnType<typeof sendText> => {
     const key = 'Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\nSec-WebSocket-Version: 13';
-    const upgrade = `Upgrade: websocket\r\nConnection: Upgrade\r\n${key}\r\n${headers}`;
+    const upgrade = `Upgrade: websocket\r\nConnection: Upgrade\r\n${key}\r\n`;
     return sendText(port, `GET /attach HTTP/1.1\r\nHost: 127.0.0.1\r\n${upgrade}\r\n`);
   };
 
@@ -94,11 +98,15 @@ describe('A node with many WebSockets of strangers', () => {
   it('accepts clients, because pages that it refuses take no place', async () => {
     const node = await startServer('limits: { connections: 3 }\n');
     // These pages never confirm the end of their WebSockets.
-    const strangers = Array.from({ length: 3 }, () => openAttach(node.port, 'Origin: http://example.com\r\n'));
+    const strangers = Array.from({ length: 3 }, () => openAttach(node.port));
+    // A masked text frame with `{}`, which is no hello.
+    for (const { socket } of strangers) {
+      socket.once('data', () => socket.write(Buffer.from([0x81, 0x82, 0, 0, 0, 0, 0x7b, 0x7d])));
+    }
     await eventually('all pages are refused', () =>
       strangers.every(({ received }) => received().includes('rejected')) ? true : undefined,
     );
-    expect(await request(node.port, '/status')).toBe(200);
+    expect(await request(node.port, '/status', findAuthorization(node.url))).toBe(200);
     await node.close();
   });
 });

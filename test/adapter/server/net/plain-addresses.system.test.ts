@@ -78,7 +78,7 @@ async function createSelfSigned(): Promise<TlsCredentials> {
 }
 
 async function startTlsNode(): Promise<number> {
-  const node = await startServer(`token: ${token}\ntls: { ca: ca, cert: cert, key: key }\n`, await createSelfSigned());
+  const node = await startServer(`token: ${token}\n`, await createSelfSigned());
   onTestFinished(node.close);
   return node.port;
 }

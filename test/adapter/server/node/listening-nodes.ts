@@ -10,6 +10,7 @@ import type { NodeId } from '../../../../src/core/raft/types.ts';
 import { defaultRunConfig } from '../../../../src/core/run/run.ts';
 import { eventually } from '../../../support/eventually.ts';
 import type { ClientReply } from '../../../../src/core/kv/client-message.ts';
+import { NodeDisk } from '../../../../src/adapter/server/disk/node-disk.ts';
 
 /** Handles upgrade requests that are not from peers. Returns false if it does not accept one. */
 export type OtherUpgrade = (id: NodeId, request: IncomingMessage, socket: Duplex, head: Buffer) => boolean;
@@ -76,7 +77,7 @@ export class ListeningNodes {
       port = await openPort(id, this.#other);
       this.ports.set(id, port);
     }
-    const node = await ClusterNode.open({
+    const all: ClusterNodeOptions = {
       id,
       cluster: 'test',
       peerSecret: 'a secret of the tests',
@@ -86,7 +87,8 @@ export class ListeningNodes {
       folder: join(this.folder, id),
       ...this.#options,
       ...options,
-    });
+    };
+    const node = await ClusterNode.open(all, await NodeDisk.open(all.folder, { cluster: all.cluster, node: all.id }));
     port.node = node;
     this.nodes.set(id, node);
     return node;

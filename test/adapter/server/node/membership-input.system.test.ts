@@ -3,12 +3,13 @@ import type { MembershipChange } from '../../../../src/core/raft/membership-chan
 import { MAX_MEMBERS } from '../../../../src/core/raft/types.ts';
 import { type RunningServer, startServer } from '../api/running-server.ts';
 import { parseHostPort } from '../../../../src/adapter/server/config/addresses.ts';
+import { fetchAsUser } from '../api/as-user.ts';
 
 let running: RunningServer;
 beforeAll(async () => {
   running = await startServer();
   // A leader changes members only after its first commit.
-  await fetch(`${running.url}/kv/k`, { method: 'PUT', body: 'v' });
+  await fetchAsUser(`${running.url}/kv/k`, { method: 'PUT', body: 'v' });
 });
 afterAll(() => running.close());
 

@@ -8,6 +8,9 @@ import type { NodeId } from '../../../../src/core/raft/types.ts';
 import { identityOf } from './peer-identity.ts';
 import { silentLogger } from '../../../../src/adapter/server/system/logger.ts';
 
+/** The peer secret of transports without TLS. */
+export const SECRET = 'a secret of the tests';
+
 /** A transport that listens on a loopback port and records what it receives. */
 export interface ListeningTransport {
   readonly id: NodeId;
@@ -33,7 +36,7 @@ export async function listen(id: NodeId, options: Partial<TransportOptions> = {}
     lastWrite: () => -1,
     isDiskLow: () => false,
     addresses: new Map(),
-    secret: undefined,
+    secret: options.tls === undefined ? SECRET : undefined,
     tls: undefined,
     faults: undefined,
     logger: { ...silentLogger, info: log, warn: log },

@@ -4,11 +4,11 @@ import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
 import { encodeFrame } from '../../../../src/adapter/server/peers/frame.ts';
-import { acceptHeaders, dialHeaders, PEER_PATH } from '../../../../src/adapter/server/peers/handshake.ts';
+import { acceptHeaders } from '../../../../src/adapter/server/peers/handshake.ts';
 import type { NodeId } from '../../../../src/core/raft/types.ts';
 import { eventually } from '../../../support/eventually.ts';
-import { createMessage, listen, type ListeningTransport } from './listening-transport.ts';
-import { identityOf } from './peer-identity.ts';
+import { createMessage, listen, type ListeningTransport, SECRET } from './listening-transport.ts';
+import { dialAsPeer, identityOf } from './peer-identity.ts';
 
 const open: { readonly close: () => void }[] = [];
 afterEach(() => {
@@ -22,9 +22,12 @@ async function start(id: NodeId): Promise<ListeningTransport> {
 }
 
 /** Dials the node under any name. Resolves to the connection, or to the status of the refusal. */
-function dial({ id: target, address }: ListeningTransport, id: NodeId, incarnation = 1): Promise<WebSocket | number> {
-  const headers = dialHeaders(identityOf(id, { incarnation }), target);
-  const socket = new WebSocket(`ws://${address}${PEER_PATH}`, { headers });
+async function dial(
+  { id: target, address }: ListeningTransport,
+  id: NodeId,
+  incarnation = 1,
+): Promise<WebSocket | number> {
+  const socket = await dialAsPeer(address, identityOf(id, { incarnation }), target, SECRET);
   open.push({ close: () => socket.terminate() });
   return new Promise((resolve) => {
     socket.on('open', () => resolve(socket));
@@ -53,8 +56,8 @@ function createAppend(bytes: number): NodeEnvelope {
 /** Accepts connections in the name of that node. */
 async function listenAs(id: NodeId): Promise<{ readonly server: WebSocketServer; readonly address: string }> {
   const server = new WebSocketServer({ host: '127.0.0.1', port: 0 });
-  server.on('headers', (lines) => {
-    const headers = acceptHeaders(identityOf(id), undefined, {});
+  server.on('headers', (lines, request) => {
+    const headers = acceptHeaders(identityOf(id), SECRET, request.headers);
     for (const [name, value] of Object.entries(headers)) lines.push(`${name}: ${value}`);
   });
   await once(server, 'listening');

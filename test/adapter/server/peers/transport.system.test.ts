@@ -12,7 +12,7 @@ import type { TransportOptions } from '../../../../src/adapter/server/peers/tran
 import type { NodeId } from '../../../../src/core/raft/types.ts';
 import { eventually } from '../../../support/eventually.ts';
 import { createCertificates } from './certificates.ts';
-import { createMessage, listen, type ListeningTransport } from './listening-transport.ts';
+import { createMessage, listen, type ListeningTransport, SECRET } from './listening-transport.ts';
 import { identityOf } from './peer-identity.ts';
 import { countOf } from '../../../../src/core/base/text.ts';
 import {
@@ -152,8 +152,8 @@ describe('Two nodes', () => {
 
   it('back off when connections open but end at once', async () => {
     const quickCloser = new WebSocketServer({ host: '127.0.0.1', port: 0 });
-    quickCloser.on('headers', (lines) => {
-      const headers = acceptHeaders(identityOf('n2'), undefined, {});
+    quickCloser.on('headers', (lines, request) => {
+      const headers = acceptHeaders(identityOf('n2'), SECRET, request.headers);
       for (const [name, value] of Object.entries(headers)) lines.push(`${name}: ${value}`);
     });
     await once(quickCloser, 'listening');
@@ -192,11 +192,18 @@ describe('Two nodes', () => {
   });
 
   it('do not connect if only one of them has a secret', async () => {
-    const [n1, n2] = [await start('n1'), await start('n2', { secret: 'known' })];
+    const tls = await createCertificates();
+    const [n1, n2] = [await start('n1', { tls: tls.n1 }), await start('n2', { tls: tls.n2, secret: 'known' })];
     dial(n1, n2);
     dial(n2, n1);
     await eventually('both are refused', () => (n1.logged.length > 0 && n2.logged.length > 0 ? true : undefined));
     expect(isConnected(n1, 'n2')).toBe(false);
+  });
+
+  it('do not connect without any credentials', async () => {
+    const [n1, n2] = [await start('n1', { secret: undefined }), await start('n2', { secret: undefined })];
+    dial(n1, n2);
+    expect(await eventually('the outcome', () => n1.logged[0])).toContain('n2 refuses n1 (401)');
   });
 
   it('do not connect if one has version 3 of the protocol, and both get the advice to update', async () => {
@@ -227,8 +234,8 @@ describe('Two nodes', () => {
 /** Accepts connections as n2 and then stays silent, like a machine that lost its power. */
 async function listenSilently(): Promise<{ readonly silent: WebSocketServer; readonly address: string }> {
   const silent = new WebSocketServer({ host: '127.0.0.1', port: 0, autoPong: false });
-  silent.on('headers', (lines) => {
-    const headers = acceptHeaders(identityOf('n2'), undefined, {});
+  silent.on('headers', (lines, request) => {
+    const headers = acceptHeaders(identityOf('n2'), SECRET, request.headers);
     for (const [name, value] of Object.entries(headers)) lines.push(`${name}: ${value}`);
   });
   await once(silent, 'listening');

@@ -6,10 +6,12 @@ import { ClusterNode } from '../../../../src/adapter/server/node/cluster-node.ts
 import { PEER_PATH } from '../../../../src/adapter/server/peers/handshake.ts';
 import { StorageError } from '../../../../src/core/driver/ports.ts';
 import type { FromParent, NodeProcessOptions, ToParent } from './process-messages.ts';
+import { NodeDisk } from '../../../../src/adapter/server/disk/node-disk.ts';
 
 /** Runs one node and talks to the test over an IPC channel. */
 async function run({ hosts, port, addresses, ...options }: NodeProcessOptions): Promise<void> {
-  const node = await ClusterNode.open({ ...options, addresses: new Map(addresses) });
+  const disk = await NodeDisk.open(options.folder, { cluster: options.cluster, node: options.id });
+  const node = await ClusterNode.open({ ...options, addresses: new Map(addresses) }, disk);
   node.onFailure(({ message }) => stopWith(message));
   const server = createServer((_request, response) => response.writeHead(404).end());
   server.on('upgrade', (request, socket, head) => {

@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { linkNewFile, makeFolder, replaceFile } from '../../../../src/adapter/server/system/durable-writes.ts';
-import { readSharedSecret } from '../../../../src/adapter/server/system/shared-secret.ts';
 import { expectPrivate, isPosix } from '../../../support/platform.ts';
 
 /** The syncs and renames, in order. They decide which files are complete after a power failure. */
@@ -65,30 +64,15 @@ describe('replaceFile', () => {
   });
 });
 
-describe('readSharedSecret', () => {
-  it('gives all processes the same one, and leaves no other file', async () => {
-    const path = join(folder, 'secret');
-    const secrets = await Promise.all([readSharedSecret(path), readSharedSecret(path)]);
-    expect(new Set(secrets).size).toBe(1);
-    await expectPrivate(path);
-    expect((await readdir(folder)).filter((name) => name.startsWith('secret'))).toEqual(['secret']);
-  });
-
-  it('also works on file systems without links', async () => {
-    const path = join(folder, 'secret without links');
-    const secret = await readSharedSecret(path);
-    expect(await readSharedSecret(path)).toBe(secret);
-    await expectPrivate(path);
-  });
-
-  it('rejects if the file is empty, which a power failure can cause', async () => {
-    const path = join(folder, 'empty');
-    await writeFile(path, '');
-    await expect(readSharedSecret(path)).rejects.toThrow(`${path} contains no complete secret. Delete it`);
-  });
-});
-
 describe('linkNewFile', () => {
+  it('keeps a file private on file systems without links', async () => {
+    const path = join(folder, 'secret without links');
+    await replaceFile(join(folder, 'draft'), 'secret');
+    await linkNewFile(join(folder, 'draft'), path);
+    expect(await readFile(path, 'utf8')).toBe('secret');
+    await expectPrivate(path);
+  });
+
   it.each(['taken', 'taken without links'])('never replaces a file: %s', async (name) => {
     await writeFile(join(folder, name), 'old');
     await writeFile(join(folder, 'new'), 'new');

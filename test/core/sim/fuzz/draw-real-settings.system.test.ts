@@ -35,8 +35,8 @@ it('a real node with a default cluster.yml gives its driver those settings, and 
   const text = `nodes: { n1: "127.0.0.1:${await reservePorts(1)}" }`;
   const read = parseConfig(text, join(folder, 'cluster.yml'), {});
   if ('error' in read) throw new Error(read.error);
-  const options = { id: 'n1', joins: false, tls: undefined, version: '', supervision: undefined };
-  const server = await NodeServer.open({ ...options, config: read.config, logger: pino({ level: 'silent' }) });
+  const options = { id: 'n1', joins: false, version: '', supervision: undefined };
+  const server = await NodeServer.start({ ...options, config: read.config, logger: pino({ level: 'silent' }) });
   onTestFinished(async () => {
     await server.close();
     await rm(folder, { recursive: true });

@@ -8,7 +8,11 @@ import {
   type AttachableNode,
   CommandRefusedError,
 } from '../../../../../src/adapter/server/api/attachable-cluster-node.ts';
-import { AttachedPage, type AttachOptions } from '../../../../../src/adapter/server/api/attached-page.ts';
+import {
+  AttachedPage,
+  type AttachOptions,
+  BY_CERTIFICATE,
+} from '../../../../../src/adapter/server/api/attached-page.ts';
 import { TabDirectory } from '../../../../../src/adapter/server/node/tab-directory.ts';
 import { FaultLayer, isLinkAction } from '../../../../../src/core/driver/fault-layer.ts';
 import { configurationOf } from '../../../../../src/core/raft/types.ts';
@@ -391,6 +395,6 @@ export class Room {
         };
       },
     };
-    return { node, supervision };
+    return { node, supervision, token: BY_CERTIFICATE };
   }
 }

@@ -2,18 +2,21 @@ import { X509Certificate } from 'node:crypto';
 import { checkServerIdentity, createSecureContext } from 'node:tls';
 import { isDeepStrictEqual } from 'node:util';
 import type { FastifyBaseLogger } from 'fastify';
-import { errorMessage } from '../../core/base/errors.ts';
-import type { NodeId } from '../../core/raft/types.ts';
-import { type ClusterConfig, requestsCertificates } from './config/cluster-config.ts';
-import { checkAlternativeNames } from './peers/dialer.ts';
-import { parseCertificates, readTlsFiles, type TlsCredentials } from './config/tls-files.ts';
+import { errorMessage } from '../../../core/base/errors.ts';
+import type { NodeId } from '../../../core/raft/types.ts';
+import type { TlsFiles } from '../config/cluster-config.ts';
+import { type NodeConfig, requestsCertificates } from './credentials.ts';
+import { checkAlternativeNames } from '../peers/dialer.ts';
+import { parseCertificates, readTlsFiles, type TlsCredentials } from '../config/tls-files.ts';
 
 /** How often a node looks for new certificates, milliseconds. */
 const CERTIFICATE_CHECK_MS = 10_000;
 
 interface RenewalOptions {
-  readonly config: ClusterConfig;
+  readonly config: NodeConfig;
   readonly id: NodeId;
+  /** Undefined if the node has issued its certificate, which needs no renewal. */
+  readonly paths: TlsFiles | undefined;
   /** The certificates in use. They are replaced in place. */
   readonly tls: TlsCredentials;
   readonly logger: Pick<FastifyBaseLogger, 'info' | 'warn'>;
@@ -35,9 +38,9 @@ export class CertificateRenewal {
 
   /** Reads the files now. */
   async reload(): Promise<void> {
-    const { config, id, tls, logger, onRenewed } = this.#options;
-    if (config.tls === undefined) return;
-    const read = await readTlsFiles(config.tls, id);
+    const { config, id, paths, tls, logger, onRenewed } = this.#options;
+    if (paths === undefined) return;
+    const read = await readTlsFiles(paths, id);
     const isChanged = 'error' in read || !isDeepStrictEqual(read.tls, tls);
     const problem =
       'error' in read ? read.error : (findCertificateProblem(read.tls) ?? findNewRefusal(tls, read.tls, config, id));
@@ -83,7 +86,7 @@ function findCertificateProblem(tls: TlsCredentials): string | undefined {
 function findNewRefusal(
   current: TlsCredentials,
   renewed: TlsCredentials,
-  config: ClusterConfig,
+  config: NodeConfig,
   id: NodeId,
 ): string | undefined {
   const hosts = config.nodes.get(id)?.addresses.map(({ host }) => host) ?? [];
