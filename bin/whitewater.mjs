@@ -11,8 +11,9 @@ function giveUp(sentence) {
   process.exit(2);
 }
 
-if (Number.parseInt(process.versions.node, 10) < 26) {
-  giveUp(`Whitewater needs Node.js 26 or newer; this is ${process.versions.node}.`);
+const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
+if (major < 26 || (major === 26 && minor < 6)) {
+  giveUp(`Whitewater needs Node.js 26.6 or newer; this is ${process.versions.node}.`);
 }
 
 // `scripts/machine.mjs` adds `?built`, because its installer has built under the set-up lock. A second build here would not wait.

@@ -119,10 +119,12 @@ describe('a due build that cannot work', () => {
     ['scripts/start.mjs', 1],
     ['bin/whitewater.mjs', 2],
   ])('names the version that it needs in %s if Node.js is older', async (script, code) => {
-    await writeFiles({ 'version.mjs': "Object.defineProperty(process.versions, 'node', { value: '24.9.0' });" });
-    const env = { NODE_OPTIONS: `--import=${pathToFileURL(join(checkout, 'version.mjs')).href}` };
-    const output = 'Whitewater needs Node.js 26 or newer; this is 24.9.0.\n';
-    expect(await (await start([], env, script)).ended).toEqual({ code, output });
+    for (const version of ['24.9.0', '26.5.1']) {
+      await writeFiles({ 'version.mjs': `Object.defineProperty(process.versions, 'node', { value: '${version}' });` });
+      const env = { NODE_OPTIONS: `--import=${pathToFileURL(join(checkout, 'version.mjs')).href}` };
+      const output = `Whitewater needs Node.js 26.6 or newer; this is ${version}.\n`;
+      expect(await (await start([], env, script)).ended).toEqual({ code, output });
+    }
   });
 
   it('leaves the earlier site served in a path with #', async () => {

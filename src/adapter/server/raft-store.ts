@@ -192,9 +192,11 @@ export class RaftStore extends StoreMethods {
 
   /** Starts a node. Resolves when it listens, which can be before a leader exists. Rejects with a {@link RaftStoreError}, like all methods below. */
   static async start(options: RaftStoreOptions): Promise<RaftStore> {
-    // npm only warns of `engines`. An older version would load the package, and then mishandle requests that offer HTTP/2.
-    if (Number.parseInt(process.versions.node, 10) < 26) {
-      const message = `Whitewater needs Node.js 26 or newer; this is ${process.versions.node}.`;
+    // npm only warns of `engines`. An older version would load the package, and then mishandle requests that offer HTTP/2,
+    // or reject the certificates of IPv6 addresses.
+    const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
+    if (major < 26 || (major === 26 && minor < 6)) {
+      const message = `Whitewater needs Node.js 26.6 or newer; this is ${process.versions.node}.`;
       throw new RaftStoreError('WHITEWATER_START_FAILED', message);
     }
     const config = readOptions(options);

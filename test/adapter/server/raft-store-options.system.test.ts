@@ -20,11 +20,11 @@ it('RaftStore refuses a write with a condition or an expiry, and ignores other e
   expect(await store.get('k')).toBe('old');
 });
 
-it('RaftStore does not start on an older Node.js, and writes nothing', async () => {
+it.each(['24.9.0', '26.5.1'])('RaftStore does not start on Node.js %s, and writes nothing', async (version) => {
   const folder = await mkdtemp(join(tmpdir(), 'whitewater-options-'));
   const nodes = { n1: `127.0.0.1:${await reservePorts(1)}` };
   const { node } = process.versions;
-  Object.defineProperty(process.versions, 'node', { value: '24.9.0' });
+  Object.defineProperty(process.versions, 'node', { value: version });
   const starting = RaftStore.start({ id: 'n1', nodes, folder });
   Object.defineProperty(process.versions, 'node', { value: node });
   onTestFinished(async () => {
@@ -33,7 +33,7 @@ it('RaftStore does not start on an older Node.js, and writes nothing', async () 
   });
   await expect(starting.then(() => 'started')).rejects.toMatchObject({
     code: 'WHITEWATER_START_FAILED',
-    message: 'Whitewater needs Node.js 26 or newer; this is 24.9.0.',
+    message: `Whitewater needs Node.js 26.6 or newer; this is ${version}.`,
   });
   expect(await readdir(folder)).toEqual([]);
 });
