@@ -1,6 +1,6 @@
 import { readFile, rm, stat, writeFile } from 'node:fs/promises';
-import { uptime } from 'node:os';
 import { dirname } from 'node:path';
+import { isBeforeBoot } from '../server/system/boot.ts';
 import { codeOf } from '../server/system/system-errors.ts';
 
 /** Only Linux has abstract sockets, which are locks that end with their process. */
@@ -38,8 +38,7 @@ export async function findPidHolder(path: string): Promise<number | undefined> {
 
 async function isHeld(path: string): Promise<boolean> {
   try {
-    // After a restart of the machine, another process can have that id.
-    if ((await stat(path)).mtimeMs < Date.now() - uptime() * 1_000) return false;
+    if (isBeforeBoot((await stat(path)).mtimeMs)) return false;
     const text = await readFile(path, 'utf8');
     return text === '' || process.kill(Number(text), 0);
   } catch {

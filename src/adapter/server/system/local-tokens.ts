@@ -1,10 +1,12 @@
-import { readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { isAbsolute, join } from 'node:path';
 import * as v from 'valibot';
 import { PRIVATE_FILE, restrictToUser } from './permissions.ts';
+import { isBeforeBoot } from './boot.ts';
 import { makeFolder } from './durable-writes.ts';
+import { renameWhenFreeSync } from './rename.ts';
 
 /** The folder for what the commands remember between two runs. */
 export function stateFolder(): string {
@@ -84,7 +86,7 @@ export class LocalTokens {
     const text = `${JSON.stringify(saved)}\n`;
     // It needs no sync, because it counts only while the process runs.
     writeFileSync(`${path}.new`, text, { mode: PRIVATE_FILE });
-    renameSync(`${path}.new`, path);
+    renameWhenFreeSync(`${path}.new`, path);
     this.#written.set(path, text);
   }
 
@@ -95,7 +97,7 @@ export class LocalTokens {
       const path = join(tokenFolder(), name);
       const text = await readFile(path, 'utf8').catch(() => '');
       // Another cluster may have the port by now.
-      if (this.#written.get(path) === text || parseRunning(text) === undefined) {
+      if (this.#written.get(path) === text || readRunning(name) === undefined) {
         await rm(path, { force: true }).catch(() => undefined);
       }
     }
@@ -111,11 +113,7 @@ export function findLocalToken(address: string): string | undefined {
   const url = new URL(address);
   // Another user can have the same port at other loopback addresses, to which `localhost` may lead.
   if (!LOOPBACK_ADDRESS.test(url.hostname)) return undefined;
-  try {
-    return parseRunning(readFileSync(join(tokenFolder(), fileNameOf(url)), 'utf8'))?.token;
-  } catch {
-    return undefined;
-  }
+  return readRunning(fileNameOf(url))?.token;
 }
 
 /** Replaces `localhost` by the address of this user's node with that port, if there is one, because only that address gets its token. */
@@ -129,7 +127,7 @@ export function findLocalNodes(firstPort: number): readonly string[] {
   try {
     return readdirSync(tokenFolder())
       .filter((name) => /^\d+\.json$/.test(name))
-      .filter((name) => parseRunning(readFileSync(join(tokenFolder(), name), 'utf8'))?.firstPort === firstPort)
+      .filter((name) => readRunning(name)?.firstPort === firstPort)
       .map((name) => `http://127.0.0.1:${Number.parseInt(name, 10)}`)
       .sort();
   } catch {
@@ -142,7 +140,7 @@ export function findHostedMachines(): readonly { readonly url: string; readonly 
   try {
     return readdirSync(tokenFolder())
       .filter((name) => /^hosted-\d+\.json$/.test(name))
-      .flatMap((name) => parseRunning(readFileSync(join(tokenFolder(), name), 'utf8')) ?? [])
+      .flatMap((name) => readRunning(name) ?? [])
       .map(({ hostedUrl = '', token }) => ({ url: hostedUrl, token }))
       .sort((one, other) => one.url.localeCompare(other.url));
   } catch {
@@ -160,10 +158,13 @@ function portOf({ port, protocol }: URL): string {
   return /^(?:https|wss):$/.test(protocol) ? '443' : '80';
 }
 
-/** Returns undefined if the text is invalid, or if the node's process has ended. */
-function parseRunning(text: string): SavedToken | undefined {
+/** Returns undefined if the file is missing or invalid, or if the node's process has ended. */
+function readRunning(name: string): SavedToken | undefined {
   try {
-    const saved = v.parse(savedTokenSchema, JSON.parse(text));
+    const path = join(tokenFolder(), name);
+    const saved = v.parse(savedTokenSchema, JSON.parse(readFileSync(path, 'utf8')));
+    // The start time is the better proof, because it holds when the clock is set.
+    if (saved.startedAt === undefined && isBeforeBoot(statSync(path).mtimeMs)) return undefined;
     // Fails if there is no such process, or if it belongs to another user.
     process.kill(saved.pid, 0);
     return startTimeOf(saved.pid) === saved.startedAt ? saved : undefined;

@@ -7,6 +7,7 @@ import { isNewFolder } from '../../../../src/adapter/recovery/new-cluster.ts';
 import { checkFolder } from '../../../../src/adapter/server/disk/node-folder.ts';
 import { replaceDatabase } from '../../../../src/adapter/server/disk/pre-open-backup.ts';
 import { replaceFile } from '../../../../src/adapter/server/system/durable-writes.ts';
+import { findLocalToken, LocalTokens } from '../../../../src/adapter/server/system/local-tokens.ts';
 import { renameWhenFreeSync } from '../../../../src/adapter/server/system/rename.ts';
 import { describeFolderError } from '../../../../src/adapter/server/system/system-errors.ts';
 
@@ -37,6 +38,7 @@ beforeEach(async () => {
 });
 afterEach(async () => {
   vi.restoreAllMocks();
+  vi.unstubAllEnvs();
   await rm(folder, { recursive: true });
 });
 
@@ -63,6 +65,12 @@ describe('While another program reads on Windows', () => {
   it('a synchronous rename waits too', async () => {
     renameWhenFreeSync(path, join(folder, 'moved'));
     expect(await readdir(folder)).toEqual(['moved']);
+  });
+
+  it('the token of a node is saved', async () => {
+    vi.stubEnv('XDG_STATE_HOME', folder);
+    await new LocalTokens().save('http://127.0.0.1:4101', 'secret', process.pid);
+    expect(findLocalToken('http://127.0.0.1:4101')).toBe('secret');
   });
 
   it('a file that stays open keeps its text, and is named', async () => {
