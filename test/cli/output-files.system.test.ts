@@ -91,6 +91,18 @@ it.runIf(isPosix)('Ctrl-C during a write ends the command, and leaves a whole fi
   expect(textOf('output')).toBe((await runInProcess(args)).out);
 });
 
+it.each([[[]], [['--html', 'history.edn.html']]])('check %j keeps a page that it did not draw', async (flags) => {
+  const page = '<!doctype html>\n<title>My notes</title>\n';
+  writeFileSync(at('history.edn'), staleRead);
+  writeFileSync(at('history.edn.html'), page);
+  const { code, out, note } = await new RunningCommand(['check', 'history.edn', ...flags], {}, '', folder).ended;
+  expect(textOf('history.edn.html')).toBe(page);
+  expect(note).toContain(
+    'The drawing is not saved. history.edn.html exists already, and is not a drawing of whitewater check. Name another file with --html.',
+  );
+  expect([code, out.includes('history.edn.html')]).toEqual([1, false]);
+});
+
 describe('open', () => {
   beforeEach(() => writeFileSync(at('b.log'), log));
 

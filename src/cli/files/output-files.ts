@@ -30,7 +30,7 @@ const MAX_START_BYTES = 16 * 1024 * 1024;
 
 /** Says why the file must not be written. Changes nothing. */
 export function findRefusal(output: OutputFile): string | undefined {
-  const { path, inputs, replaces } = output;
+  const { path, inputs, replaces, option } = output;
   if (isWindowsDeviceName(path) && replaces === 'nothing') return describeExisting(output);
   const found = findFile(path);
   if (found === undefined) return undefined;
@@ -46,7 +46,8 @@ export function findRefusal(output: OutputFile): string | undefined {
       return `${path} is an input of this command, so it is not replaced. Choose a new name.`;
     }
     if (replaces === undefined || isOwn) return undefined;
-    return `${path} exists already, and is not ${replaces.what}. Choose a new name.`;
+    const advice = option === undefined ? 'Choose a new name' : `Name another file with ${option}`;
+    return `${path} exists already, and is not ${replaces.what}. ${advice}.`;
   } catch (error) {
     return describeWriteError(path, error);
   }

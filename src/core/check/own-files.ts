@@ -41,6 +41,11 @@ const REPORT = {
 const NO_LOG_FIRST = /^(?!(?:.*\n){0,3}(?:(?=.*\d:\d\d:\d\d).*\n){2})/;
 const INSPECT_REPORT = { what: 'a report of Inspect or whitewater open', advice: OPEN_LOGS };
 const INSPECT_PAGE = { ...INSPECT_REPORT, signature: [HTML, /<title>What happened to this cluster</] };
+const HISTORY_PAGE = {
+  what: 'a drawing of a history that is not linearizable',
+  advice: 'Give whitewater check the history itself instead.',
+  signature: [HTML, /<title>[^<]*: not linearizable</],
+};
 const EXAM_RESULT = { what: 'a result of the exam', advice: OPEN_FAILURE };
 const DUMP = { what: 'a file of whitewater dump', advice: ATTACH };
 
@@ -58,11 +63,7 @@ const ownFiles: readonly OwnFile[] = [
       /^(?:(?:Next step|Likely cause) \(|Leaders:$|Recover from |Add longer logs of | {2}\S.*:\d+(?:, and \S+ more)?: )/m,
     ],
   },
-  {
-    what: 'a drawing of a history that is not linearizable',
-    advice: 'Give whitewater check the history itself instead.',
-    signature: [HTML, /<title>[^<]*: not linearizable</],
-  },
+  HISTORY_PAGE,
   {
     what: 'a table of events (CSV), exported for spreadsheets',
     advice: OPEN_TIMELINE,
@@ -182,6 +183,10 @@ export function recognizeOwnFile(text: string): OwnFile | undefined {
 
 export function isInspectPage(text: string): boolean {
   return recognizeOwnFile(text) === INSPECT_PAGE;
+}
+
+export function isHistoryPage(text: string): boolean {
+  return recognizeOwnFile(text) === HISTORY_PAGE;
 }
 
 export function describeOwnFile({ what, advice }: OwnFile): string {

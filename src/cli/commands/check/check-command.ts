@@ -21,6 +21,7 @@ import { explain, type Explanation, guessInitialValue } from '../../../core/chec
 import type { HistoryOperation } from '../../../core/check/linearizability/compiled-history.ts';
 import type { SearchLimits } from '../../../core/check/linearizability/search.ts';
 import { remarkOf } from '../../../core/check/left-out-lines.ts';
+import { isHistoryPage } from '../../../core/check/own-files.ts';
 import { linesOf, type ReadOptions } from '../../../core/check/traces/trace.ts';
 import { readInput, readInputBytes, type Recording, recordingOf, timeUnitOption } from '../../files/recording.ts';
 import {
@@ -259,6 +260,8 @@ function reportPartialHistory(key: string, report: Report): number {
   return EXIT.unknown;
 }
 
+const OWN_DRAWING = { what: 'a drawing of whitewater check', matches: isHistoryPage };
+
 function reportViolation(
   file: string,
   history: ReadHistory,
@@ -275,7 +278,7 @@ function reportViolation(
     const path = flags.html === true ? `${title}.html` : flags.html;
     const placeOf = (moment: number): string => `line ${history.lines[moment] ?? 0}`;
     const problem = writeOutput(
-      { path, inputs: [file] },
+      { path, inputs: [file], replaces: OWN_DRAWING, option: '--html' },
       historyPage({ title, key, operations, explanation, placeOf }),
     );
     if (problem === undefined) drawing = path;
