@@ -246,6 +246,15 @@ describe('whitewater restore', () => {
       },
       /its slice 2 does not match its checksum, from byte [\d,]+ on\.$/,
     ],
+    'a damaged length': [
+      async (path) => {
+        const bytes = await readFile(path);
+        const start = 'Whitewater backup\n'.length;
+        bytes.writeUInt8(0x40, start + 4 + bytes.readUInt32BE(start));
+        await writeFile(path, bytes);
+      },
+      /the length of a slice is damaged, from byte \d+ on\.$/,
+    ],
     'a file of another program': [(path) => writeFile(path, 'x'.repeat(99)), /it is not a backup of Whitewater\.$/],
   };
 

@@ -1,8 +1,10 @@
 import { createReadStream } from 'node:fs';
 import * as v from 'valibot';
+import { MAX_VALUE_BYTES } from '../../../core/kv/command.ts';
+import { SESSION_WINDOW } from '../../../core/kv/limits.ts';
 import { decodeRecord, encodeRecord } from '../../../core/kv/record.ts';
 import type { StoreState } from '../../../core/kv/state-machine.ts';
-import { SnapshotReader } from '../../../core/kv/store-snapshot.ts';
+import { SLICE_ITEMS, SnapshotReader } from '../../../core/kv/store-snapshot.ts';
 import { countOf } from '../../../core/base/text.ts';
 import { describeReadError, isSystemError } from '../system/system-errors.ts';
 
@@ -12,6 +14,12 @@ import { describeReadError, isSystemError } from '../system/system-errors.ts';
 const FIRST_LINE = Buffer.from('Whitewater backup\n');
 const VERSION = 1;
 const LENGTH_BYTES = 4;
+
+/**
+ * No checksum covers a length, and a damaged one would make the reader collect up to 4 GiB. The largest slice is one of sessions: it is
+ * almost full, and then takes a whole session. Each of their results can hold a value, and needs far less than 1 KiB besides.
+ */
+const MAX_SLICE_BYTES = (SLICE_ITEMS + SESSION_WINDOW) * (MAX_VALUE_BYTES + 1_024);
 
 const count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 const headerSchema = v.strictObject({
@@ -92,7 +100,7 @@ export class BackupReader {
     if (this.#next === 'length') {
       this.#needed = new DataView(part.buffer, part.byteOffset, part.length).getUint32(0);
       this.#next = 'slice';
-      return undefined;
+      return this.#needed > MAX_SLICE_BYTES ? this.#locate('the length of a slice is damaged', part) : undefined;
     }
     const error = this.#next === 'slice' ? this.#addSlice(part) : checkFirstLine(part);
     this.#next = 'length';
@@ -102,7 +110,12 @@ export class BackupReader {
 
   #addSlice(slice: Uint8Array): string | undefined {
     const error = this.header === undefined ? this.#addHeader(slice) : this.#snapshot.add(slice, this.#onPair);
-    return error && `${error}, from byte ${countOf(this.#offset - slice.length + 1)} on`;
+    return error && this.#locate(error, slice);
+  }
+
+  /** `part` is the last one that was taken. */
+  #locate(error: string, part: Uint8Array): string {
+    return `${error}, from byte ${countOf(this.#offset - part.length + 1)} on`;
   }
 
   #addHeader(slice: Uint8Array): string | undefined {
