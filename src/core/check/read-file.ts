@@ -1,4 +1,5 @@
 import { decodeLeniently, decodeText, NOT_TEXT, requireText, splitIntoPieces } from '../base/decode-text.ts';
+import { hasTooManyActions, TOO_MANY_ACTIONS } from '../run-input/action-count.ts';
 import { readReportRun } from '../run-input/report-run.ts';
 import { parseRun, type ReadRun } from '../run-input/run-file.ts';
 import { detectFormat } from './file-format.ts';
@@ -116,6 +117,7 @@ function readUnknown(text: string): ReadFile {
 
 /** Reads a run that may have other lines before and after it, such as a title. */
 function readRun(text: string): ReadRun | { readonly error: string } {
+  if (hasTooManyActions(text)) return { error: TOO_MANY_ACTIONS };
   const opening = text.search(/^[ \t]*\{/m);
   const from = opening < text.indexOf('"whitewater-run"') ? Math.max(0, opening) : 0;
   const closing = text.indexOf('\n', text.lastIndexOf('}'));

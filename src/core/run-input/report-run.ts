@@ -1,6 +1,7 @@
 import * as v from 'valibot';
 import { MAX_RUN_BYTES, type Run } from '../run/run.ts';
 import { packPieces, packText, unpackText } from './packed-text.ts';
+import { hasTooManyActions, TOO_MANY_ACTIONS } from './action-count.ts';
 import { checkRun, type ReadRun } from './run-file.ts';
 import { TooLargeError } from '../base/too-large.ts';
 
@@ -96,7 +97,9 @@ function findReports(text: string, first: ReportFormat): readonly ReportStart[] 
 function decodeRun(data: string, noun: string, isVersion1: boolean): ReadRun | { readonly error: string } {
   let run: unknown;
   try {
-    const value: unknown = JSON.parse(unpackText(withoutCommentEnd(data), isVersion1 ? 'raw' : 'zlib', MAX_RUN_BYTES));
+    const json = unpackText(withoutCommentEnd(data), isVersion1 ? 'raw' : 'zlib', MAX_RUN_BYTES);
+    if (hasTooManyActions(json)) return { error: `The run in this ${noun}: ${TOO_MANY_ACTIONS}` };
+    const value: unknown = JSON.parse(json);
     run = isVersion1 ? value : v.parse(v.object({ run: v.unknown() }), value).run;
   } catch (error) {
     if (error instanceof TooLargeError) return { error: `The run in this ${noun} ${error.message}.` };
