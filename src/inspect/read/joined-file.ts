@@ -1,7 +1,17 @@
-import type { EvidenceFile } from '../model/evidence.ts';
+import { type EvidenceFile, memoryFile } from '../model/evidence.ts';
+
+interface JoinedFile extends EvidenceFile {
+  readonly parts?: readonly Uint8Array[];
+}
+
+/** The content of a file, without a copy of what is in memory already. */
+export function partsOf(file: JoinedFile): readonly Uint8Array[] {
+  return file.parts ?? [file.read()];
+}
 
 /** A file whose content stays in parts, because joining them would need twice the memory. */
-export function joinedFile(path: string, parts: readonly Uint8Array[]): EvidenceFile {
+export function joinedFile(path: string, parts: readonly Uint8Array[]): JoinedFile {
+  if (parts.length <= 1) return memoryFile(path, parts[0] ?? new Uint8Array());
   let sizeBytes = 0;
   const ends = parts.map(({ length }) => (sizeBytes += length));
   /** The index of the part that holds a byte. */
@@ -17,6 +27,7 @@ export function joinedFile(path: string, parts: readonly Uint8Array[]): Evidence
   return {
     path,
     sizeBytes,
+    parts,
     read: (from = 0, to = sizeBytes, buffer) => {
       const size = Math.max(0, Math.min(to, sizeBytes) - from);
       const bytes = buffer?.subarray(0, size) ?? new Uint8Array(size);

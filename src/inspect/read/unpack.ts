@@ -1,11 +1,11 @@
 import { Unzip, UnzipInflate, unzipSync } from 'fflate';
-import { unpackTar } from 'modern-tar';
 import { type EvidenceFile, memoryFile } from '../model/evidence.ts';
 import type { LeftOut } from '../model/left-out.ts';
 import { byteCount, countOf } from '../../core/base/text.ts';
 import { errorMessage } from '../../core/base/errors.ts';
 import { gunzip, piecesOf } from './gunzip.ts';
-import { joinedFile } from './joined-file.ts';
+import { joinedFile, partsOf } from './joined-file.ts';
+import { untar } from './untar.ts';
 
 /** The limit for all that the archives of one report unpack, at any depth. A small archive can hold very much. */
 export const MAX_UNPACKED_BYTES = 512 * 1024 * 1024;
@@ -147,13 +147,13 @@ function readGzip(file: EvidenceFile, budget: UnpackBudget): Contents {
 }
 
 async function readTar(file: EvidenceFile): Promise<Contents> {
-  const packed = file.read();
-  const whole = await unpackTar(packed, { strict: true }).catch(() => undefined);
-  const entries = whole ?? (await unpackTar(packed));
+  const parts = partsOf(file);
+  const whole = await untar(parts, true).catch(() => undefined);
+  const entries = whole ?? (await untar(parts, false));
   const pathOf = (name: string): string => pathIn(file, name.replace(/^\.\//, ''));
   const links = entries.filter(({ header }) => header.type === 'symlink' || header.type === 'link');
-  const files = entries.flatMap(({ header, data }) =>
-    data === undefined ? [] : [memoryFile(pathOf(header.name), data)],
+  const files = entries.flatMap(({ header, content }) =>
+    header.type === 'file' ? [joinedFile(pathOf(header.name), content)] : [],
   );
   return { files, isDamaged: whole === undefined, links: links.map(({ header }) => pathOf(header.name)) };
 }
