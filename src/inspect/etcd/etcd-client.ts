@@ -10,6 +10,7 @@ import {
 } from '../../adapter/server/net/http-client.ts';
 import { formatValue } from './byte-text.ts';
 import type { EtcdLogin, EtcdUser } from './etcd-login.ts';
+import { describeOldEtcd } from './etcd-version.ts';
 import type { RaftStatus } from './member-state.ts';
 
 /** etcd gives up a write without a leader after 7 s, with its default timeouts. */
@@ -48,6 +49,7 @@ const NO_GATEWAY =
   'The address has no JSON gateway of etcd (status 404). Name the port for clients. If etcd starts with --config-file, add enable-grpc-gateway: true to that file';
 
 const errorSchema = v.object({ message: v.string(), code: v.number() });
+const versionSchema = v.object({ etcdserver: v.pipe(v.string(), v.regex(/^[\w.+-]{1,40}$/)) });
 /** Numbers of 64 bits are texts. Zeros are left out. */
 const number = v.optional(v.pipe(v.string(), v.transform(Number)), '0');
 const id = v.pipe(
@@ -265,8 +267,19 @@ export class EtcdClient {
     const headers = token === undefined ? {} : { authorization: token };
     const request = { method: 'POST', path: `/v3/${path}`, headers, body: JSON.stringify(body) };
     const response = await this.#requests.send(request);
-    if (response.status !== 200) throw errorIn(response, this.#login);
-    return JSON.parse(response.body);
+    if (response.status === 200) return JSON.parse(response.body);
+    const tooOld = response.status === 404 ? describeOldEtcd('this member', await this.#readVersion()) : undefined;
+    throw tooOld === undefined ? errorIn(response, this.#login) : new EtcdError(tooOld, 2);
+  }
+
+  /** Needs no gateway. Empty if the address does not tell a version. */
+  async #readVersion(): Promise<string> {
+    try {
+      const { body } = await this.#requests.send({ method: 'GET', path: '/version' });
+      return v.parse(versionSchema, JSON.parse(body)).etcdserver;
+    } catch {
+      return '';
+    }
   }
 
   /** Writes the longer value only if the key did not change meanwhile. */

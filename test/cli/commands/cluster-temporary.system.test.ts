@@ -160,9 +160,13 @@ describe.runIf(isPosix)('whitewater cluster --engine etcd without --data', () =>
   async function endWithLog(sizeBytes: number, name = SEGMENT): Promise<string> {
     const program = join(root, 'etcd');
     const script = `console.error('newRaft '); setInterval(() => {}, 1000)`;
-    await writeFile(program, `#!/bin/sh\nexec ${quoteForSh(process.execPath)} -e ${quoteForSh(script)}\n`, {
-      mode: 0o700,
-    });
+    await writeFile(
+      program,
+      `#!/bin/sh\n[ "$1" = --version ] && exit\nexec ${quoteForSh(process.execPath)} -e ${quoteForSh(script)}\n`,
+      {
+        mode: 0o700,
+      },
+    );
     const args = ['--engine=etcd', `--etcd=${program}`, '--nodes=1', `--port=${await reservePorts(1)}`, '--json'];
     const command = new RunningCommand(['cluster', ...args], env);
     commands.push(command);

@@ -1,11 +1,14 @@
+import { execFile } from 'node:child_process';
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import { errorMessage } from '../../../core/base/errors.ts';
 import type { ClusterFlags } from './cluster-flags.ts';
 import { findProgram } from './find-program.ts';
 import { LocalTokens } from '../../../adapter/server/system/local-tokens.ts';
 import { onStopSignal } from '../../terminal/signals.ts';
 import { EXIT, printResult, reportError, type Terminal } from '../../terminal/terminal.ts';
+import { describeOldEtcd } from '../../../inspect/etcd/etcd-version.ts';
 import { LocalEtcdCluster } from '../../../inspect/etcd/local-cluster.ts';
 import { Supervisor } from '../../../adapter/supervisor/supervisor.ts';
 import { DEFAULT_PORT } from '../../../adapter/supervisor/local-defaults.ts';
@@ -16,6 +19,7 @@ const DEFAULT_NODES = 3;
 /** The defaults of etcd. */
 const ELECTION_TIMEOUT_MS = 1_000;
 const HEARTBEAT_MS = 100;
+const VERSION_TIMEOUT_MS = 10_000;
 const NO_ETCD =
   'There is no etcd on the PATH. Install it with your package manager (Debian: etcd-server, macOS: brew install etcd), or name the program with --etcd.';
 
@@ -31,6 +35,10 @@ export async function runEtcdCluster(flags: ClusterFlags, terminal: Terminal): P
   }
   const etcd = flags.etcd === undefined ? await findProgram('etcd') : resolve(flags.etcd);
   if (etcd === undefined) return reportError(terminal, flags, NO_ETCD, EXIT.invalid);
+  const tooOld = describeOldEtcd(etcd, await readVersion(etcd));
+  if (tooOld !== undefined) {
+    return reportError(terminal, flags, `${tooOld}. Name another program with --etcd.`, EXIT.invalid);
+  }
   const { stopped, signal } = onStopSignal();
   const print = (event: Readonly<Record<string, unknown>>, text: string): void =>
     printResult(terminal, flags, event, `${text}\n`);
@@ -90,6 +98,16 @@ export async function runEtcdCluster(flags: ClusterFlags, terminal: Terminal): P
     await cluster?.stop();
     await tokens.clear();
     await temporary?.close();
+  }
+}
+
+/** Empty if the program does not tell it. If the program cannot run, its start says why. */
+async function readVersion(etcd: string): Promise<string> {
+  try {
+    const { stdout } = await promisify(execFile)(etcd, ['--version'], { timeout: VERSION_TIMEOUT_MS });
+    return /^etcd Version: (\S+)/m.exec(stdout)?.[1] ?? '';
+  } catch {
+    return '';
   }
 }
 
