@@ -1,5 +1,8 @@
 // Runs in `npm install` and `npm pack`: builds the `whitewater` command and links it so that npx finds it. Also builds the playground if
 // there is none, because npm runs no other script when a program installs this package from git.
+//
+// It is the script `postprepare`, which npm runs only in a checkout, also in the one that it makes of a git address. With the name
+// `prepare`, npm would warn of an install script in the packed file, which does not contain this one.
 import { existsSync } from 'node:fs';
 import { chmod, mkdir, rm, symlink } from 'node:fs/promises';
 import { buildBundle, isBundleFresh } from '../build/node-bundle.mjs';
