@@ -23,7 +23,8 @@ const contentSecurityPolicy = [
   "style-src 'self' 'unsafe-inline'",
   "img-src 'self' data: blob:",
   "font-src 'self'",
-  "worker-src 'self'",
+  // src/play/control/remote/keep-page-files.ts
+  "worker-src 'self' blob:",
   // public/sandbox.html
   "frame-src 'self'",
   "connect-src 'self' ws: wss: http: https:",
@@ -129,7 +130,7 @@ const fileGroups: Rolldown.CodeSplittingGroup[] = [
     ),
   },
   { name: 'schemas', test: matchModules('events/event-schema', 'parse-breakpoints') },
-  { name: 'remote', test: matchModules('attach-from-page', 'offer-start-over') },
+  { name: 'remote', test: matchModules('attach-from-page', 'keep-page-files', 'offer-start-over') },
   { name: 'compression', test: matchModules('packed-events') },
   { name: 'reports', test: matchModules('reports/formats', 'report-title', 'save-real-timeline') },
 ];

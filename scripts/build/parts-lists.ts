@@ -1,7 +1,16 @@
+import { readdirSync } from 'node:fs';
 import type { Plugin, Rolldown } from 'vite';
 
 /** Scripts, styles and the fonts for Latin letters. Other letters fall back to the fonts of the system. */
 const PART = /\.(?:js|css)$|-latin-(?!ext-).*\.woff2$/;
+
+/** It runs only in a frame, which the server itself must deliver. */
+const SANDBOX_WORKER = '/sandbox-worker-';
+
+/** The traces that Inspect offers. Vite copies them from `public`, so they are not in the bundle. */
+function listSamples(): readonly string[] {
+  return readdirSync(new URL('../../public/samples', import.meta.url)).map((name) => `samples/${name}`);
+}
 
 /** The files that no chunk imports, and that a page of a lesson needs: the fonts, and the worker of its own node. */
 const LESSON_ASSET = /\.woff2$|\/member-worker-/;
@@ -55,11 +64,11 @@ export function partsLists(): Plugin {
       order: 'post',
       handler(_options, bundle) {
         const parts = Object.keys(bundle)
-          .filter((name) => PART.test(name))
+          .filter((name) => PART.test(name) && !name.includes(SANDBOX_WORKER))
           .sort();
         const needed = findLessonFiles(bundle, (id) => this.getModuleInfo(id)?.dynamicallyImportedIds ?? []);
         const lessonParts = parts.filter((name) => needed.has(name) || LESSON_ASSET.test(name));
-        this.emitFile({ type: 'asset', fileName: 'parts.json', source: JSON.stringify(parts) });
+        this.emitFile({ type: 'asset', fileName: 'parts.json', source: JSON.stringify([...parts, ...listSamples()]) });
         this.emitFile({ type: 'asset', fileName: 'lesson-parts.json', source: JSON.stringify(lessonParts) });
       },
     },

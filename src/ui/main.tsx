@@ -208,13 +208,11 @@ async function startHosted(): Promise<void> {
 
 /** The node that serves this page can be killed at any time. The export comes first, because it saves what the page has seen. */
 async function preloadParts(): Promise<void> {
-  try {
-    await ShareDialog.load();
-    const { cachePageFiles } = await import('../play/control/remote/attach-from-page.ts');
-    await cachePageFiles();
-  } catch {
-    // Each part then loads when it is needed, and reports its own failure.
-  }
+  // After a failure, each part loads when it is needed, and reports its own failure.
+  await Promise.allSettled([
+    ShareDialog.load(),
+    import('../play/control/remote/keep-page-files.ts').then((part) => part.keepPageFiles()),
+  ]);
 }
 
 /** Lets `open` start the page with a run that it replays. The page's own cluster starts if that run cannot be read. */

@@ -1,3 +1,5 @@
+import { fetchPageFile } from '../../play/control/browser/kept-files.ts';
+
 /** The page's `@font-face` rules with their files inside, by the address of the file. */
 const embedded = new Map<string, string>();
 
@@ -44,7 +46,7 @@ async function embedFontFace({ style, parentStyleSheet }: CSSFontFaceRule): Prom
   const { href } = new URL(path, parentStyleSheet?.href ?? location.href);
   const known = embedded.get(href);
   if (known !== undefined) return known;
-  const response = await fetch(href);
+  const response = await fetchPageFile(href);
   if (!response.ok) throw new Error(`The server does not have ${href}.`);
   const bytes = new Uint8Array(await response.arrayBuffer());
   const file = btoa(Array.from(bytes, (byte) => String.fromCodePoint(byte)).join(''));

@@ -28,6 +28,9 @@ const lastStoredMs = `new Promise((resolve) => {
   };
 })`;
 
+const missingParts = `fetch('lesson-parts.json').then((list) => list.json()).then((paths) =>
+  paths.filter((path) => performance.getEntriesByName(new URL(path, location).href).length === 0))`;
+
 describeInEngines((open) => {
   it('a paused node keeps neither the page nor its node from the others, and is noticed when it resumes', async () => {
     const room = await host('--nodes', '3');
@@ -144,13 +147,20 @@ describeInEngines((open) => {
     await second.expectNoErrors();
   });
 
+  it('a phone joins with the copy that it keeps of its worker', async () => {
+    const room = await host();
+    const tab = await open(room.invitation, PHONE);
+    await tab.evaluate('performance.setResourceTimingBufferSize(5000)');
+    await tab.poll(missingParts).toEqual([]);
+    await tab.pressButton('Join as a node');
+    await tab.poll(statuses).toBe('up,up');
+  });
+
   it('a phone opens the diagram after its host has stopped', async () => {
     const room = await host();
     const tab = await open(room.invitation, PHONE);
     await tab.evaluate('performance.setResourceTimingBufferSize(5000)');
     await tab.pressButton('Only watch');
-    const missingParts = `fetch('lesson-parts.json').then((list) => list.json()).then((paths) =>
-      paths.filter((path) => performance.getEntriesByName(new URL(path, location).href).length === 0))`;
     await tab.poll(missingParts).toEqual([]);
     await room.stop('lectern');
     await tab.pressButton('More panels');

@@ -104,7 +104,7 @@ it('thirty tabs join and close, and thirty others get seats or watch', async () 
   const asleep = await openCalmPlayground({ path: room.invitation, viewport: PHONE, initScript: SLEEP });
   await joinPhone(asleep.page);
   await asleep.page.evaluate('sleep()');
-  const worker = asleep.page.workers().find((one) => one.url().includes('member-worker'));
+  const worker = asleep.page.workers().find((one) => /member-worker|^blob:/.test(one.url()));
   await worker?.evaluate(SLEEP_IN_WORKER);
   expect(await joinCrowd(28)).toHaveLength(6);
   closeCrowd();

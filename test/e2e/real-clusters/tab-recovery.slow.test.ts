@@ -36,7 +36,7 @@ it('a tab outlives the connection to its database, and joins as a new node when 
   await page.getByRole('button', { name: 'Join as a node' }).click();
   await expectOwnNode(page, 'n2', 'joined');
 
-  const findWorker = () => page.workers().find((worker) => worker.url().includes('member-worker'));
+  const findWorker = () => page.workers().find((worker) => /member-worker|^blob:/.test(worker.url()));
   const first = findWorker();
   await first?.evaluate(`{
     const { transaction } = IDBDatabase.prototype;

@@ -128,8 +128,7 @@ describe('Over plain http under a LAN name and a sub-path', () => {
     const { page, consoleErrors, pageErrors } = await openElected(`${classroom}#/learn`);
     await playInWorkers(page, faultyRun);
     const fetched = await page.evaluate(async () => {
-      const parts = (await (await fetch('parts.json')).json()) as readonly string[];
-      const paths = [...parts, 'samples/leader-fails.raft.ndjson'];
+      const paths = (await (await fetch('parts.json')).json()) as readonly string[];
       return Promise.all(paths.map(async (path) => ({ path, isOk: (await fetch(path)).ok })));
     });
     expect(fetched.filter(({ isOk }) => !isOk)).toEqual([]);

@@ -25,6 +25,8 @@ export interface OpenPageOptions {
   readonly hasTouch?: boolean;
   readonly colorScheme?: 'light' | 'dark';
   readonly reducedMotion?: 'reduce' | 'no-preference';
+  /** Like a person who has accepted each warning about a certificate. */
+  readonly acceptsCertificates?: boolean;
   /** Turns on the stand-in for the browser's translator. The variable `TRANSLATE` does so for every page. */
   readonly isTranslated?: boolean;
   /** The time between two animation frames. A page with a running clock needs far less processor time if it draws less often. */
@@ -99,6 +101,7 @@ export async function openPage(options: OpenPageOptions = {}): Promise<OpenedPag
       colorScheme,
       reducedMotion,
       hasTouch: options.hasTouch ?? false,
+      ignoreHTTPSErrors: options.acceptsCertificates ?? false,
       locale: 'en-US',
       storageState: readStorage(url.origin, options.storage),
     }));

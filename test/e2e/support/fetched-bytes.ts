@@ -13,7 +13,9 @@ export async function openAndCountBytes(page: Page, address: string): Promise<()
   await session.send('Network.enable');
   await page.addInitScript('performance.setResourceTimingBufferSize(5_000)');
   const [list] = await Promise.all([page.waitForResponse(/parts\.json$/), page.goto(address)]);
-  const parts = ((await list.json()) as readonly string[]).map((path) => new URL(path, address).href);
+  // The browser's tools do not get a body that the page reads as a blob.
+  const paths = (await (await page.request.get(list.url())).json()) as readonly string[];
+  const parts = paths.map((path) => new URL(path, address).href);
   await page.waitForFunction((names) => names.every((name) => performance.getEntriesByName(name).length > 0), parts, {
     polling: 200,
   });

@@ -1,5 +1,6 @@
 import type { Run } from '../../../core/run/run.ts';
 import { ClusterError } from '../../../play/control/cluster-error.ts';
+import { fetchPageFile } from '../../../play/control/browser/kept-files.ts';
 import { loadChunk } from '../../../play/control/load-chunk.ts';
 import type { TimeUnit } from '../../../core/check/traces/trace.ts';
 import { formatRun } from '../../../core/run-input/run-file.ts';
@@ -48,7 +49,7 @@ export const sampleTraces = [
 ] as const;
 
 export async function openSample(store: PlaygroundStore, path: string, actions: PlaygroundActions): Promise<void> {
-  const response = await fetch(path);
+  const response = await fetchPageFile(path);
   if (!response.ok) throw new ClusterError('The server of this page does not have the sample.');
   await openFile(store, new File([await response.blob()], path.replace(/^.*\//, '')), actions);
 }
