@@ -88,7 +88,7 @@ export class Host {
     try {
       if (earlier !== undefined && !isNew) {
         const saved = await this.#readCluster(earlier);
-        await this.#run(await this.#listen(saved), earlier, saved, true);
+        await this.#run(await this.#listen(saved), earlier, saved, { isContinued: true });
         return;
       }
       // A damaged folder is a reason to start anew.
@@ -96,7 +96,9 @@ export class Host {
       const server = await this.#listen(before);
       if (earlier !== undefined && before !== undefined) onNote(describeStartOver(earlier));
       const saved = createCluster(this.#name, nodes ?? 1, this.#options.elections);
-      await this.#run(server, await lock(join(data, nameCluster(saved.secret))), saved);
+      await this.#run(server, await lock(join(data, nameCluster(saved.secret))), saved, {
+        locksEarlier: earlier !== undefined,
+      });
     } finally {
       if (this.#running?.folder !== earlier) await earlier?.close();
     }
@@ -141,7 +143,12 @@ export class Host {
     await this.#stopCluster();
   }
 
-  async #run(server: MachineServer, folder: MachineFolder, saved: SavedMachine, isContinued = false): Promise<void> {
+  async #run(
+    server: MachineServer,
+    folder: MachineFolder,
+    saved: SavedMachine,
+    { isContinued = false, locksEarlier = false } = {},
+  ): Promise<void> {
     const { data, host, release, nowMs, onNote, onStarted } = this.#options;
     const handleAsHost = (request: HostRequest, caller: Caller): Promise<unknown> =>
       this.#handle({ folder, machine, joins, seating }, request, caller);
@@ -158,8 +165,11 @@ export class Host {
     const joins = new JoinHandler(machine, seating, host, release);
     this.#running = { folder, machine, joins, seating };
     await folder.write(saved);
-    await replaceFile(join(data, CURRENT_FILE), `${nameCluster(saved.secret)}\n`);
+    const makeCurrent = (): Promise<void> => replaceFile(join(data, CURRENT_FILE), `${nameCluster(saved.secret)}\n`);
+    // The current cluster must be locked at all times, to keep a second host out. An earlier one stays current if the nodes do not start.
+    if (!locksEarlier) await makeCurrent();
     await machine.start();
+    if (locksEarlier) await makeCurrent();
     await onStarted(machine, folder.path, isContinued);
   }
 

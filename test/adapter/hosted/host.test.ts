@@ -1,31 +1,50 @@
 import { once } from 'node:events';
-import { mkdtemp, readdir, rm } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
-import { Host } from '../../../src/adapter/hosted/host.ts';
+import { beforeEach, expect, it, onTestFinished } from 'vitest';
+import { Host, type HostOptions } from '../../../src/adapter/hosted/host.ts';
+import { MachineStartError } from '../../../src/adapter/hosted/machine-folder.ts';
+import { reservePorts } from '../../support/free-ports.ts';
 
-it('A first host on a busy port leaves no folder of a cluster', async () => {
-  const data = await mkdtemp(join(tmpdir(), 'whitewater-host-'));
+let data: string;
+beforeEach(async () => {
+  data = await mkdtemp(join(tmpdir(), 'whitewater-host-'));
   onTestFinished(() => rm(data, { recursive: true }));
-  const other = createServer().listen(0, '127.0.0.1');
-  onTestFinished(() => void other.close());
-  await once(other, 'listening');
+});
+
+/** No node can start, because the program is missing. */
+async function startAndStop(options: Pick<HostOptions, 'port' | 'isNew'>): Promise<void> {
   const host = new Host({
+    ...options,
     data,
     host: '127.0.0.1',
-    port: (other.address() as AddressInfo).port,
     nodes: undefined,
     name: 'lectern',
     defaultName: 'machine',
-    isNew: false,
-    program: '',
+    program: join(data, 'missing.js'),
     release: '',
     onNote: () => undefined,
     onStarted: () => Promise.resolve(),
   });
-  await expect(host.start()).rejects.toThrow('is in use');
-  await host.stop();
+  await host.start().finally(() => host.stop());
+}
+
+it('A first host on a busy port leaves no folder of a cluster', async () => {
+  const other = createServer().listen(0, '127.0.0.1');
+  onTestFinished(() => void other.close());
+  await once(other, 'listening');
+  await expect(startAndStop({ port: (other.address() as AddressInfo).port, isNew: false })).rejects.toThrow(
+    'is in use',
+  );
   expect(await readdir(data)).toEqual([]);
+});
+
+it('A host keeps its cluster if the nodes of a new one do not start', async () => {
+  const port = await reservePorts(1);
+  await expect(startAndStop({ port, isNew: false })).rejects.toThrow(MachineStartError);
+  const before = await readFile(join(data, 'current'), 'utf8');
+  await expect(startAndStop({ port, isNew: true })).rejects.toThrow(MachineStartError);
+  expect(await readFile(join(data, 'current'), 'utf8')).toBe(before);
 });
