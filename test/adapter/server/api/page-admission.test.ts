@@ -67,6 +67,19 @@ describe('A node with a token', () => {
 });
 
 describe('A node', () => {
+  it.each([undefined, null])('attaches no page if a mistake has left %s as its token', async (token) => {
+    for (const guess of ['', String(token)]) {
+      const socket = new FakeSocket();
+      const options = { node, token } as unknown as AttachOptions;
+      const page = new AttachedPage(socket.asWebSocket(), options, new Set(), () => true);
+      onTestFinished(() => page.close());
+      const nodeNonce = String((await ask(socket, hello))?.['nonce']);
+      const proof = proveToken(guess, 'page', { node: 'n1', pageNonce: hello.nonce, nodeNonce });
+      await ask(socket, { type: 'proof', proof });
+      expect(socket.sent.map(({ type }) => type)).toEqual(['challenge', 'rejected']);
+    }
+  });
+
   it('reads long frames only from a page that is attached', async () => {
     expect(await ask(connect(), hello, MAX_GREETING_BYTES + 1)).toMatchObject({ type: 'rejected' });
     const socket = connect();
