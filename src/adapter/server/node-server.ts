@@ -1,6 +1,4 @@
-import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
-import { createServer } from 'node:net';
 import { join } from 'node:path';
 import type { FastifyBaseLogger } from 'fastify';
 import { ATTACH_PATH } from '../protocol/attach-protocol.ts';
@@ -11,6 +9,7 @@ import { ApiServer } from './api/api-server.ts';
 import { checkCaller, checkOrigin } from './api/guards.ts';
 import { createPageHandler, markServedPage } from './api/page.ts';
 import { mayDial } from '../protocol/hosted/address-scope.ts';
+import { findListenProblem, ListenError, listenErrorMessage } from './net/listen-errors.ts';
 import { refuseUpgrade } from './net/problem.ts';
 import { ClusterNode } from './node/cluster-node.ts';
 import type { Supervision } from './node/supervised-process.ts';
@@ -34,9 +33,9 @@ import { resolveCredentials } from './credentials/resolve-credentials.ts';
 import { BY_CERTIFICATE } from './api/attached-page.ts';
 import { NodeDisk } from './disk/node-disk.ts';
 import { isPresent } from './system/files.ts';
-import { formatHostPort, type HostPort } from './config/addresses.ts';
+import { formatHostPort } from './config/addresses.ts';
 import { LocalTokens } from './system/local-tokens.ts';
-import { errorMessage, isError } from '../../core/base/errors.ts';
+import { errorMessage } from '../../core/base/errors.ts';
 
 export interface NodeServerOptions {
   readonly config: ClusterConfig;
@@ -107,7 +106,13 @@ export class NodeServer {
     const files = new CredentialFiles(config.dataFolder, id);
     let server: NodeServer | undefined;
     try {
-      const credentials = await resolveCredentials(config, id, files, options.issueCertificate);
+      const credentials = await resolveCredentials(config, id, files, options.issueCertificate).catch(
+        async (error: unknown) => {
+          // No peer knows a new disk yet. It has the name of the cluster, and would keep out the right node of that folder.
+          await disk.closeAndDeleteIfNew().catch(() => undefined);
+          throw error;
+        },
+      );
       const { authority: _, ...settings } = config;
       server = await NodeServer.#listen(options, { ...settings, ...credentials }, disk, files);
       await Promise.all([files.commit(), server.#saveLocalToken(options.logger)]);
@@ -215,14 +220,15 @@ export class NodeServer {
   async close(): Promise<void> {
     this.#renewal?.close();
     try {
-      await this.api.drain(`${this.node.id} is stopping.`, MAX_DRAIN_MS);
+      // The marks end before the lock of the folder, so that the next start of this node can set its own.
+      await this.api.drain(`${this.node.id} is stopping.`, MAX_DRAIN_MS).finally(() => this.#files.close());
       await this.node.close();
     } finally {
       // Before the port is free, because another user could take it.
       await this.#localTokens?.clear();
       this.#clientSockets.close();
       this.#attachServer.close();
-      await this.api.close().finally(() => this.#files.close());
+      await this.api.close();
     }
   }
 }
@@ -239,42 +245,11 @@ async function fitConnections(config: NodeConfig, logger: FastifyBaseLogger): Pr
   return { ...config, limits: { ...config.limits, connections } };
 }
 
-/** A node cannot listen at one of its addresses. */
-export class ListenError extends Error {}
-
 /** Rejects with a {@link ListenError} if an address belongs to another machine, so that a wrong id creates no data folder. */
 async function checkHosts({ nodes }: ClusterConfig, id: NodeId): Promise<void> {
   for (const address of nodes.get(id)?.listenAddresses ?? []) {
     // Any port will do. For a second process of the same node, the lock of the folder gives the clearer error.
-    const probe = createServer((socket) => socket.destroy());
-    try {
-      await once(probe.listen(0, address.host), 'listening');
-      probe.close();
-    } catch (error) {
-      const message = listenErrorMessage(error, id, [address]);
-      if (message !== undefined) throw new ListenError(message, { cause: error });
-    }
-  }
-}
-
-/** Returns undefined for other errors. */
-function listenErrorMessage(error: unknown, id: NodeId, addresses: readonly HostPort[]): string | undefined {
-  if (!(isError(error) && 'code' in error)) return undefined;
-  const [host, port] = ['address' in error && error.address, 'port' in error && error.port];
-  // The error for an unknown host name contains no address.
-  const failed = addresses.filter((address) => address.host === host && address.port === port);
-  const where = (failed.length > 0 ? failed : addresses).map(formatHostPort).join(' or ');
-  switch (error.code) {
-    case 'EADDRINUSE':
-      return `${id} cannot listen at ${where}: the port is in use.`;
-    case 'EADDRNOTAVAIL':
-      return `${id} cannot listen at ${where}: this machine does not have that address.`;
-    case 'ENOTFOUND':
-    case 'EAI_AGAIN':
-      return `${id} cannot listen at ${where}: the host name is unknown.`;
-    case 'EACCES':
-      return `${id} cannot listen at ${where}: permission denied.`;
-    default:
-      return undefined;
+    const problem = await findListenProblem(id, address, 0);
+    if (problem !== undefined) throw new ListenError(problem);
   }
 }

@@ -7,6 +7,7 @@ import type { NodeId } from '../../core/raft/types.ts';
 import { leasesToSee } from '../../core/run/run.ts';
 import { nodeIds, numberOf } from '../../core/run/world.ts';
 import { parseConfig } from '../server/config/read-config.ts';
+import { findListenProblem } from '../server/net/listen-errors.ts';
 import { readIfPresent } from '../server/system/files.ts';
 import { describeFolderError } from '../server/system/system-errors.ts';
 import { describeLockHolder, findLockHolder } from '../server/system/locks.ts';
@@ -27,6 +28,7 @@ export const CLUSTER_FILES: readonly string[] = [CONFIG_FILE, PROCESSES_FILE];
 export const LOCAL_CLUSTER = 'local';
 
 const DEFAULT_NODES = 3;
+const HOST = '127.0.0.1';
 
 /** The options of `whitewater cluster` that go into cluster.yml. */
 export interface ClusterSettings {
@@ -106,6 +108,11 @@ export class ClusterFolder {
       for (const node of saved.running) {
         const holder = await findLockHolder(join(path, node, 'disk', 'LOCK'));
         if (holder !== undefined) return { error: describeLockHolder(`The data of ${node} in ${path}`, holder) };
+      }
+      // A refused start must not store its port or new secrets.
+      for (const node of saved.running) {
+        const problem = await findListenProblem(node, { host: HOST, port: portOf(node, settings.port) });
+        if (problem !== undefined) return { error: problem };
       }
       const folder = new ClusterFolder(path, settings, saved);
       await folder.#write();
@@ -191,7 +198,7 @@ export class ClusterFolder {
     const { port, faults, electionTimeout, leases, leaseMs } = this.#settings;
     return stringify({
       cluster: LOCAL_CLUSTER,
-      nodes: Object.fromEntries([...this.#nodes].map((node) => [node, `127.0.0.1:${portOf(node, port)}`])),
+      nodes: Object.fromEntries([...this.#nodes].map((node) => [node, `${HOST}:${portOf(node, port)}`])),
       members: this.first,
       // The folder itself, so that it can be moved.
       data: '.',

@@ -163,9 +163,11 @@ export class LocalEtcdCluster implements EtcdCluster {
     const saved = await readCluster(options);
     const cluster = new LocalEtcdCluster(options, saved);
     try {
-      await cluster.#save();
       for (const member of saved.members) await cluster.#openNode(member);
+      // New members store their ports, so those are saved first. An earlier cluster keeps its token and port if the start is refused.
+      if (saved.id === undefined) await cluster.#save();
       await Promise.all(saved.members.map(({ node }) => cluster.#supervisor.launch(node)));
+      if (saved.id !== undefined) await cluster.#save();
       cluster.#followTimer = setInterval(() => void cluster.#followMembers(), FOLLOW_EVERY_MS);
       return cluster;
     } catch (error) {

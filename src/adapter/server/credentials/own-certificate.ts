@@ -31,7 +31,10 @@ export async function prepareCertificate(
   files: CredentialFiles,
   issue: CertificateIssuer | undefined,
 ): Promise<TlsCredentials> {
-  await files.replace(AUTHORITY_FILE, ca, 'authority');
+  // A variable and a file can give the same certificate with other line ends.
+  const stored = await files.read(AUTHORITY_FILE);
+  const isSame = stored !== undefined && unifyLineEnds(stored) === unifyLineEnds(ca);
+  await files.replace(AUTHORITY_FILE, isSame ? stored : ca, 'authority');
   // One file, so that a crash cannot part the certificate from its key.
   const name = join(CERTIFICATES, `${id}.pem`);
   // A name in a certificate has no final dot (RFC 5280, 4.2.1.6). Clients drop it from the host before they compare.
@@ -54,4 +57,8 @@ function isValidFor(pem: string, ca: string, hosts: readonly string[]): boolean 
   const hasName = (host: string): boolean =>
     (isIP(host) === 0 ? cert.checkHost(host) : cert.checkIP(host)) !== undefined;
   return cert.verify(new X509Certificate(ca).publicKey) && hosts.every(hasName);
+}
+
+function unifyLineEnds(pem: string): string {
+  return pem.replaceAll('\r\n', '\n').trimEnd();
 }

@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { readdir, rm, rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   type NodeStorage,
@@ -22,7 +23,7 @@ import { checkFolder, DATABASE, MARKER, renameEarlierMarker } from './node-folde
 import { PreOpenBackup, replaceDatabase } from './pre-open-backup.ts';
 import { DurabilityMarker } from './durability-marker.ts';
 import { errorMessage } from '../../../core/base/errors.ts';
-import { isPresent } from '../system/files.ts';
+import { isPresent, isSystemFile } from '../system/files.ts';
 import { DiskFiles, WHOLE_FOLDER } from './disk-files.ts';
 import { CHECK_FILES_MS } from '../config/limits.ts';
 
@@ -50,6 +51,8 @@ export class NodeDisk implements NodeStorage {
   readonly recovered: Recovered;
   #sequence: number;
   #unlock: (() => void) | undefined;
+  /** The folder was empty when it was locked. */
+  #isNew = false;
   #checkTimer: NodeJS.Timeout | undefined;
   /** The last regular check of the files. */
   #checking: Promise<void> | undefined;
@@ -80,6 +83,7 @@ export class NodeDisk implements NodeStorage {
         });
       }
       await restrictToUser(folder);
+      const isNew = (await readdir(folder)).every(isSystemFile);
       const backup = await PreOpenBackup.create(folder);
       try {
         const disk = await NodeDisk.#openDatabase(folder, identity);
@@ -88,6 +92,7 @@ export class NodeDisk implements NodeStorage {
         // are restricted when the disk is closed. Until then the folder protects them.
         await restrictToUser(folder);
         disk.#unlock = unlock;
+        disk.#isNew = isNew;
         return disk;
       } catch (error) {
         // If another process uses the database, its files must not be replaced.
@@ -200,7 +205,13 @@ export class NodeDisk implements NodeStorage {
     return this.#closing;
   }
 
-  async #close(): Promise<void> {
+  /** Like {@link close}, but leaves nothing if {@link open} has created the disk and it was never written. */
+  closeAndDeleteIfNew(): Promise<void> {
+    this.#closing ??= this.#close(this.#isNew && this.#sequence < 0);
+    return this.#closing;
+  }
+
+  async #close(deletes = false): Promise<void> {
     clearTimeout(this.#checkTimer);
     try {
       await this.#checking;
@@ -211,6 +222,10 @@ export class NodeDisk implements NodeStorage {
       if (missing.length > 0 && !missing.includes(WHOLE_FOLDER)) await this.#save(missing);
       else await this.#storage.close();
       await restrictToUser(this.#folder);
+      if (!deletes) return;
+      // The marker last, because a database without one counts as damaged.
+      for (const name of [DATABASE, MARKER]) await rm(join(this.#folder, name), { recursive: true });
+      await rmdir(this.#folder).catch(() => undefined);
     } finally {
       this.#unlock?.();
       this.#unlock = undefined;

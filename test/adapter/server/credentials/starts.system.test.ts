@@ -4,7 +4,9 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promis
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
-import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { findEtcd } from '../../../../scripts/programs/etcd.mjs';
+import { ApiServer } from '../../../../src/adapter/server/api/api-server.ts';
 import { createAuthority } from '../../../../src/adapter/server/config/authority.ts';
 import { RaftStore, type RaftStoreOptions } from '../../../../src/adapter/server/raft-store.ts';
 import { RunningCommand } from '../../../cli/run-whitewater.ts';
@@ -77,6 +79,33 @@ describe('A RaftStore without a token', () => {
     await takePort();
     await expect(start('n1')).rejects.toThrow('the port is in use');
     expect(await readCredentials()).toEqual(before);
+  });
+
+  it('leaves no disk that binds its name to another cluster, and keeps an earlier disk', async () => {
+    await start('n1', { peerSecret: first });
+    const other = { cluster: 'other', peerSecret: second };
+    await expect(start('n2', other)).rejects.toThrow('cannot replace');
+    await (await start('n2', { peerSecret: first })).close();
+    const tls = { cert: join(root, 'none'), key: join(root, 'none'), ca: join(root, 'none') };
+    for (const id of ['n2', 'n3']) await expect(start(id, { tls })).rejects.toThrow('Invalid tls.cert');
+    expect((await readdir(folder)).sort()).toEqual(['client-token', 'n1', 'n2']);
+    expect(await readdir(join(folder, 'n2'))).toEqual(expect.arrayContaining(['disk', 'marker']));
+  });
+
+  it('protects its token after a restart that overlaps the end of its last run', async () => {
+    const last = await start('n1', { peerSecret: first });
+    const [reached, allowed] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    const close = vi.spyOn(ApiServer.prototype, 'close').mockImplementationOnce(async function (this: ApiServer) {
+      close.mockRestore();
+      await this.close();
+      reached.resolve();
+      await allowed.promise;
+    });
+    const closed = last.close();
+    await reached.promise;
+    await start('n1', { peerSecret: first }).finally(allowed.resolve);
+    await closed;
+    await expect(start('n2', { peerSecret: second })).rejects.toThrow('cannot replace');
   });
 
   it('replaces the token if the running nodes have a configured one', async () => {
@@ -152,6 +181,21 @@ describe('whitewater serve with an authority', () => {
     expect(Object.values(own).map((pem) => new X509Certificate(pem).verify(publicKey))).toEqual([true, true]);
   });
 
+  it('starts beside a node that has the same authority with other line ends', async () => {
+    const { cert, key } = await createAuthority();
+    for (const [name, text] of Object.entries({ n1: cert, n2: cert.trim().replaceAll('\n', '\r\n') })) {
+      await writeFile(join(root, name), JSON.stringify({ nodes: listNodes(), authority: { cert: text, key } }));
+    }
+    await serve('n1', 'n1');
+    const second = launch('n2', 'n2');
+    await eventually(
+      'it listens or is refused',
+      () => /listens at|cannot replace/.exec(second.out + second.note) ?? undefined,
+    );
+    expect(second.out + second.note).toContain('listens at');
+    expect((await readCredentials())['certificates/ca.pem']).toBe(cert);
+  });
+
   it('issues a certificate that starts in 1970 and has no final dot in its names, and keeps it', async () => {
     await configure('cluster.yml', { n1: { address: `db1.invalid.:${port}`, listen: `127.0.0.1:${port}` } });
     await (await serve('cluster.yml', 'n1')).end();
@@ -161,5 +205,29 @@ describe('whitewater serve with an authority', () => {
     expect(Object.values(files).map((pem) => new X509Certificate(pem).validFromDate.getTime())).toEqual([0, 0]);
     await serve('cluster.yml', 'n1');
     expect(await readCredentials()).toEqual(files);
+  });
+});
+
+describe.each([
+  ['whitewater', 'cluster.yml', []],
+  ...(findEtcd() === undefined ? [] : [['etcd', 'etcd.json', ['--engine=etcd']] as const]),
+] as const)('whitewater cluster with the engine %s', (_engine, file, options) => {
+  function launch(first: number, token: string): RunningCommand {
+    const args = ['cluster', ...options, '--nodes=1', '--json', `--data=${folder}`, `--port=${first}`];
+    const command = new RunningCommand(args, { WHITEWATER_TOKEN: token });
+    onTestFinished(async () => void (await command.end()));
+    return command;
+  }
+
+  it('creates no secret, and keeps the token and the port of last time, if its port is in use', async () => {
+    await takePort();
+    expect(await launch(port, 'the-token-of-a-refused-start').ended).toMatchObject({ code: 2 });
+    expect.soft(await readdir(folder)).toEqual([]);
+    const cluster = launch(port + 1, 'the-token-of-the-cluster');
+    await cluster.waitForFact('data');
+    await cluster.end();
+    const before = await readFile(join(folder, file), 'utf8');
+    expect(await launch(port, 'the-token-of-a-refused-start').ended).toMatchObject({ code: 2 });
+    expect(await readFile(join(folder, file), 'utf8')).toBe(before);
   });
 });
