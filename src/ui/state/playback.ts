@@ -7,7 +7,8 @@ import { findUsualSpeed, loadPacingRules, Pacer } from '../../play/control/run/p
 import { isSameData } from '../../core/run/world.ts';
 import { findMoment, type Moment, type Timeline } from '../../core/timeline/timeline.ts';
 import { stepEnd, stepStart } from '../../core/timeline/view/step.ts';
-import type { FoundMoment, OlderEvents } from '../../play/control/run/older-events.ts';
+import type { FoundMoment } from '../../play/control/run/find-older.ts';
+import type { OlderEvents } from '../../play/control/run/older-events.ts';
 import type { InputQueue } from './input-queue.ts';
 import { findJump } from './jumps.ts';
 import { findNextMove, paceMoves } from './past-moves.ts';
@@ -280,7 +281,7 @@ async function replayTo(
   isWanted: () => boolean,
 ): Promise<FoundMoment> {
   const { control, liveTimeline } = store.getState();
-  const { findOlder } = await loadChunk(import('../../play/control/run/older-events.ts'));
+  const { findOlder } = await loadChunk(import('../../play/control/run/find-older.ts'));
   return findOlder({
     control,
     liveTimeline,

@@ -1,6 +1,6 @@
 import { findMoment, type Timeline } from '../../../core/timeline/timeline.ts';
 import type { RunControl } from '../run-control.ts';
-import { findOlder, type FoundMoment, LACKS_HEARTBEATS } from './older-events.ts';
+import { findOlder, type FoundMoment, LACKS_HEARTBEATS } from './find-older.ts';
 
 /** Finds the events of any moment of a run as _Replay_ does, for a picture of it. It is quickest if the moments rise. */
 export class PastReader {

@@ -1,6 +1,6 @@
 import { secondsOf } from '../../../core/base/text.ts';
 import type { Timeline } from '../../../core/timeline/timeline.ts';
-import { LACKS_HEARTBEATS } from '../../../play/control/run/older-events.ts';
+import { LACKS_HEARTBEATS } from '../../../play/control/run/find-older.ts';
 import { PastReader } from '../../../play/control/run/past-reader.ts';
 import type { Playground } from '../../state/store.ts';
 import { finishInSlices } from '../../state/time-slices.ts';
