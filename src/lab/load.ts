@@ -78,7 +78,7 @@ export interface LeaderWork {
 
 /** `latenciesMs` are those of the requests that succeeded within `tookMs`. */
 export function loadResultOf(latenciesMs: readonly number[], failed: number, tookMs: number): LoadResult {
-  const sorted = [...latenciesMs].sort((one, other) => one - other);
+  const sorted = latenciesMs.toSorted((one, other) => one - other);
   const quantileMs = (share: number): number => quantile(sorted, share) ?? Infinity;
   const requests = sorted.length;
   return { requests, failed, perSecond: (requests * 1_000) / tookMs, p50Ms: quantileMs(0.5), p99Ms: quantileMs(0.99) };

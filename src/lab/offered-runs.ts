@@ -16,7 +16,7 @@ export function listOffers(
   if (first === undefined || !isPlayable(one)) return [];
   if (one.type === 'load') return [['loaded', first]];
   const timeOf = (sample: LabSample): number => (sample.type === 'failover' ? sample.tookMs : 0) ?? Number.MAX_VALUE;
-  const inOrder = [...samples].sort((sample, other) => timeOf(sample) - timeOf(other));
+  const inOrder = samples.toSorted((sample, other) => timeOf(sample) - timeOf(other));
   return Object.entries({ typical: 0.5, slow: 1 }).flatMap(([label, share]) => {
     const sample = inOrder[Math.floor((inOrder.length - 1) * share)];
     // A cluster that never had a leader has no crash to watch.

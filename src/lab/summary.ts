@@ -84,7 +84,7 @@ export function summarize(one: LabCase, samples: readonly LabSample[]): Summary 
 }
 
 function sorted(values: readonly number[]): readonly number[] {
-  return [...values].sort((one, other) => one - other);
+  return values.toSorted((one, other) => one - other);
 }
 
 /** Ranks the trials that were cut off as the longest. Undefined if the quantile is one of them, because its time is unknown. */

@@ -139,7 +139,7 @@ export class GuestMachine {
         : Number(place.name === name) + Number(parseHostPort(place.address)?.port === port);
     };
     let refusal = '';
-    for (const path of [...paths].sort((one, other) => rank(other) - rank(one))) {
+    for (const path of paths.toSorted((one, other) => rank(other) - rank(one))) {
       const folder = await MachineFolder.lock(path);
       if (typeof folder === 'string') refusal ||= folder;
       else {

@@ -45,7 +45,7 @@ export function chooseNetwork(
   const real = networks.filter((network) => !isVirtual(network));
   const rank = ({ host }: Network): number =>
     ({ private: Number(host.startsWith(HOST_ONLY)), 'link-local': 2, loopback: 3, public: 4 })[scopeOf(host)];
-  const [chosen] = [...(real.length > 0 ? real : networks)].sort((one, other) => rank(one) - rank(other));
+  const [chosen] = (real.length > 0 ? real : networks).toSorted((one, other) => rank(one) - rank(other));
   if (chosen === undefined) {
     return { error: 'This machine is not in a network. Connect it, or try it alone with --address 127.0.0.1.' };
   }

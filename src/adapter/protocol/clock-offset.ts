@@ -50,6 +50,6 @@ export class ClockOffset {
   }
 
   get #fastest(): Sample | undefined {
-    return [...this.#samples].sort((one, other) => one.roundTripUs - other.roundTripUs)[0];
+    return this.#samples.toSorted((one, other) => one.roundTripUs - other.roundTripUs)[0];
   }
 }

@@ -148,7 +148,7 @@ function findProblems(states: readonly (NodeState | undefined)[]): ReadonlyMap<N
 function listReplaced(running: readonly NodeState[]): readonly NodeState[] {
   if (running.some(({ role }) => role === 'leader')) return [];
   const indexOf = ({ configurationIndex = 0 }: NodeState): number => configurationIndex;
-  const [latest] = [...running].sort((one, other) => indexOf(other) - indexOf(one));
+  const [latest] = running.toSorted((one, other) => indexOf(other) - indexOf(one));
   if (latest?.clusterId === undefined) return [];
   return running.filter((state) => {
     const named = latest.configuration?.disks?.[state.id];

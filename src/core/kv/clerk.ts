@@ -666,7 +666,7 @@ class NodeSelector {
   #nextNearest(nowUs: number, { lastNode }: PendingRequest): NodeId | undefined {
     if (lastNode !== undefined) this.#avoidedUntilUs.set(lastNode, nowUs + this.#avoidUs);
     const readyUs = (node: NodeId): number => Math.max(nowUs, this.#avoidedUntilUs.get(node) ?? 0);
-    return [...this.#nearest].sort((one, other) => readyUs(one) - readyUs(other))[0];
+    return this.#nearest.toSorted((one, other) => readyUs(one) - readyUs(other))[0];
   }
 
   next(nowUs: number, request: PendingRequest): NodeId {

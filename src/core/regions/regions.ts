@@ -69,7 +69,7 @@ export function placeNodes(regions: Regions, nodes: readonly NodeId[]): Regions 
   const taken = nodes.flatMap((node) => regions.nodes[node] ?? []);
   const count = (region: string): number => taken.filter((other) => other === region).length;
   const takeEmptiest = (): string => {
-    const [region = regions.clients] = [...used].sort((one, other) => count(one) - count(other));
+    const [region = regions.clients] = used.toSorted((one, other) => count(one) - count(other));
     taken.push(region);
     return region;
   };

@@ -71,8 +71,8 @@ export function isFailedLevelRename(error: unknown): boolean {
 
 /** Returns the system's words if it has refused to write. Such an error says nothing about the data that is on the disk. */
 export function findFailedWrite(error: unknown): string | undefined {
-  return [...causesOf(error)]
-    .reverse()
+  return causesOf(error)
+    .toReversed()
     .find(
       ({ code, syscall, message }) =>
         FULL.has(code) ||

@@ -288,7 +288,7 @@ export class Timeline {
 
   /** The index of the actor's nearest event that is not of an idle heartbeat, from `start` on towards earlier (-1) or later (1) events. */
   findBusy(actor: string, start: number, direction: -1 | 1): number | undefined {
-    for (const block of direction < 0 ? [...this.#blocks].reverse() : this.#blocks) {
+    for (const block of direction < 0 ? this.#blocks.toReversed() : this.#blocks) {
       const offset = start - block.first;
       const isBehind = direction < 0 ? offset < 0 : offset >= this.#blockEvents;
       if (isBehind || block.busyActors?.has(actor) === false) continue;

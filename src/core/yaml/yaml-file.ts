@@ -184,7 +184,7 @@ export function listErrors<HistoryError extends { readonly line: number }>(
   errors: readonly HistoryError[],
   describe: (error: HistoryError) => string,
 ): string {
-  const sorted = [...errors].sort((one, other) => one.line - other.line);
+  const sorted = errors.toSorted((one, other) => one.line - other.line);
   const { few, rest } = splitFew(sorted, MAX_LISTED_ERRORS);
   return [...few.map(describe), ...(rest > 0 ? [`The file has ${pluralize(rest, 'more error')}.`] : [])].join('\n');
 }

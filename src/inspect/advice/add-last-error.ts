@@ -57,7 +57,7 @@ interface Explanation {
 function quoteLast(logs: readonly LogFile[], fits: (text: string) => boolean): readonly Quote[] {
   return logs
     .flatMap(({ path, lines }) => {
-      const last = [...lines].reverse().find(({ text }) => fits(text));
+      const last = lines.toReversed().find(({ text }) => fits(text));
       return last === undefined ? [] : [quoteLine(path, last)];
     })
     .slice(0, MAX_QUOTES);

@@ -48,7 +48,7 @@ export class GivenMembers {
   async listAll(): Promise<readonly EtcdMember[]> {
     const errors: unknown[] = [];
     const rank = ({ knowsLeader }: GivenMember): number => (knowsLeader === undefined ? 2 : knowsLeader ? 0 : 1);
-    for (const member of [...this.#members].sort((one, other) => rank(one) - rank(other))) {
+    for (const member of this.#members.toSorted((one, other) => rank(one) - rank(other))) {
       try {
         return await member.client.members();
       } catch (error) {

@@ -274,7 +274,7 @@ export class WatchedMembers {
   async #update(listed: readonly EtcdMember[]): Promise<void> {
     const { cluster, isElsewhere, nameNew, urlOf, onChanged } = this.#options;
     const { ids } = cluster;
-    for (const member of [...listed].sort(compareNames)) {
+    for (const member of listed.toSorted(compareNames)) {
       const node = ids.nodeOf(member.ID) ?? nameNew(member);
       ids.set(member.ID, node);
       if (isElsewhere(node) && !this.#members.has(node)) await this.#add(node, member);

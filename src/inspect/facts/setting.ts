@@ -25,8 +25,7 @@ export function settingOf({ products = {}, version }: Guide, logs: readonly LogF
 /** Undefined if the logs end with different versions. */
 function versionOf(pattern: RegExp, logs: readonly LogFile[]): Setting['version'] {
   const [first, ...others] = logs.flatMap(({ lines }) => {
-    const [, major, minor] =
-      pattern.exec([...lines].reverse().find(({ text }) => pattern.test(text))?.text ?? '') ?? [];
+    const [, major, minor] = pattern.exec(lines.toReversed().find(({ text }) => pattern.test(text))?.text ?? '') ?? [];
     return minor === undefined ? [] : [[Number(major), Number(minor)] as const];
   });
   return others.every((other) => other.join() === first?.join()) ? first : undefined;

@@ -111,7 +111,7 @@ function findMember(
   const others = members.filter((member) => !inOutput.includes(member) || row.command === 'health');
   return (
     byId ??
-    [...others].reverse().find((member) => {
+    others.toReversed().find((member) => {
       const hasOtherId = row.id !== undefined && valueOf(member, 'id') !== undefined;
       const endpoint = row.endpoints?.find((url) =>
         rowsOf(member).some(({ endpoints }) => endpoints?.map(bare).includes(bare(url))),

@@ -30,7 +30,7 @@ export function answerPreVote({ failovers }: Measurement): string | undefined {
 }
 
 export function answerDisk({ failovers }: Measurement): string | undefined {
-  const [fast, ...others] = [...failovers].sort((one, other) => one.settings.syncMs - other.settings.syncMs);
+  const [fast, ...others] = failovers.toSorted((one, other) => one.settings.syncMs - other.settings.syncMs);
   const slow = others.at(-1);
   return (
     fast && slow && compare(`a sync of ${slow.settings.syncMs} ms instead of ${fast.settings.syncMs} ms`, fast, slow)

@@ -1,6 +1,6 @@
 import { majorityOf } from '../../core/base/majority.ts';
 import { absentIn, type Step } from './history.ts';
-import { countShared, type EntryPlace, type Log, rankOf, replaceAt, termsOf } from './typed-logs.ts';
+import { countShared, type EntryPlace, type Log, rankOf, termsOf } from './typed-logs.ts';
 
 // docs/internals/decisions/log-search.md proves that this search misses no history.
 
@@ -177,7 +177,7 @@ export class BackwardSearch {
     const afterTerm = lastTerms.sort((one, other) => other - one)[this.#minority - absent.length];
     if (afterTerm === mustLeadAfter[leader] && copies.every((count) => count === 0)) return undefined;
     if (mustLeadAfter[leader] === undefined && copies.every((count) => count === 0)) return undefined;
-    const state = { lengths: earlier, mustLeadAfter: replaceAt(mustLeadAfter, leader, afterTerm) };
+    const state = { lengths: earlier, mustLeadAfter: mustLeadAfter.with(leader, afterTerm) };
     return { state, step: { leader, appends: 0, copies, needsVanishedEntry } };
   }
 

@@ -1,5 +1,5 @@
 import { applyStep, emptyLogs, type History, type Step } from './history.ts';
-import { type TypedLogs, replaceAt } from './typed-logs.ts';
+import { type TypedLogs } from './typed-logs.ts';
 
 /** Returns true if the leader of the step commits more than its commit index in the typed logs. */
 export function commitsTooMuch({ nodes }: TypedLogs, { leader, commits = 0 }: Step): boolean {
@@ -27,7 +27,7 @@ export function withFittingLeaders(typedLogs: TypedLogs, history: History): Hist
         [before, after].every((all) => all[node]?.join() === all[leader]?.join()),
     );
     if (twin === -1) return step;
-    const copies = replaceAt(replaceAt(step.copies, twin, 0), leader, after[leader]?.length ?? 0);
+    const copies = step.copies.with(twin, 0).with(leader, after[leader]?.length ?? 0);
     return { ...step, leader: twin, copies };
   });
 }

@@ -1,15 +1,6 @@
 import { findFactFlaw, listCommits } from './fact-flaws.ts';
 import { absentIn, endsIn, type History } from './history.ts';
-import {
-  countShared,
-  type Log,
-  logsOf,
-  type TypedLogs,
-  type TypedLogsNode,
-  rankOf,
-  replaceAt,
-  termsOf,
-} from './typed-logs.ts';
+import { countShared, type Log, logsOf, type TypedLogs, type TypedLogsNode, rankOf, termsOf } from './typed-logs.ts';
 import { findPossibility, type Possibility } from './possibility.ts';
 
 // docs/internals/decisions/log-search.md has the argument.
@@ -111,7 +102,7 @@ function decide(typedLogs: TypedLogs, maxTerm: number, lastElection: number): Po
     complete: (history) => addFacts(typedLogs, history),
   });
   if (found.type === 'impossible' || !nodes.some(needsLog)) return found;
-  const newestFirst = [...logsOf(typedLogs)].sort((one, other) => rankOf(other) - rankOf(one));
+  const newestFirst = logsOf(typedLogs).toSorted((one, other) => rankOf(other) - rankOf(one));
   const guesses = newestFirst.map((log) => ({
     nodes: nodes.map((node) => (needsLog(node) ? { ...node, log: guessLog(node, log) } : node)),
   }));
@@ -167,7 +158,7 @@ function addCommit(
     const copies = step.copies.map((count, node) =>
       step.absent?.includes(node) === true ? 0 : Math.max(count, countShared(entries, finals[node] ?? entries)),
     );
-    const next = replaceAt(history, place, { ...step, copies, commits: Math.max(step.commits ?? 0, entries.length) });
+    const next = history.with(place, { ...step, copies, commits: Math.max(step.commits ?? 0, entries.length) });
     if (endsIn(next, finals)) return next;
   }
   return undefined;

@@ -3,7 +3,7 @@ import { listed, pluralize } from '../../core/base/text.ts';
 import { commitsTooMuch } from './commit-leaders.ts';
 import type { FactFlaw, Obstacle } from './fact-flaws.ts';
 import type { History } from './history.ts';
-import { logsOf, nameNodes, type TypedLogs, replaceAt } from './typed-logs.ts';
+import { logsOf, nameNodes, type TypedLogs } from './typed-logs.ts';
 import { countSafe } from './safety.ts';
 
 /** The kinds of facts that the typed logs state, such as "the leader and the current terms". */
@@ -55,7 +55,7 @@ function lastTermLed(history: History, node: number): number {
 export function tellThreat(typedLogs: TypedLogs, history: History, safe: number): string | undefined {
   for (const [node, { name, log = [], isLeader = false, isDown }] of typedLogs.nodes.entries()) {
     if (!isLeader || isDown) continue;
-    const left = countSafe(replaceAt(logsOf(typedLogs), node, [...log, lastTermLed(history, node)]));
+    const left = countSafe(logsOf(typedLogs).with(node, [...log, lastTermLed(history, node)]));
     if (left < safe) return `Entry ${left + 1} can still be lost if ${name} takes a write`;
   }
   return undefined;

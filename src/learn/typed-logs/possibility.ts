@@ -2,7 +2,7 @@ import { BackwardSearch, type LostElection, type NodeTerms } from './backward-se
 import type { FactFlaw } from './fact-flaws.ts';
 import { findFlaw, type Flaw } from './flaws.ts';
 import { applyStep, emptyLogs, endsIn, type History } from './history.ts';
-import { countShared, type EntryPlace, type Log, replaceAt } from './typed-logs.ts';
+import { countShared, type EntryPlace, type Log } from './typed-logs.ts';
 import { addVanishedEntries } from './vanished-entries.ts';
 
 export type Possibility =
@@ -90,16 +90,16 @@ function copyEarly(late: History, finals: readonly (Log | undefined)[]): History
     const own = applyStep(logs, step)[step.leader] ?? [];
     for (const [node, final = []] of finals.entries()) {
       const count = countShared(own, final);
-      const eager = { ...step, copies: replaceAt(step.copies, node, count) };
-      if (count > (step.copies[node] ?? 0) && endsIn(replaceAt(history, place, eager), finals)) step = eager;
-      history = replaceAt(history, place, step);
+      const eager = { ...step, copies: step.copies.with(node, count) };
+      if (count > (step.copies[node] ?? 0) && endsIn(history.with(place, eager), finals)) step = eager;
+      history = history.with(place, step);
     }
     // Copies of what a node already has are left out.
     const [before, after] = [logs, applyStep(logs, step)];
     const copies = step.copies.map((count, node) =>
       node === first.leader || after[node] === before[node] ? 0 : count,
     );
-    history = replaceAt(history, place, { ...step, copies });
+    history = history.with(place, { ...step, copies });
     logs = after;
   }
   return history;

@@ -98,8 +98,3 @@ export function beginsWith(log: Log, prefix: Log): boolean {
 export function rankOf(log: Log, length = log.length): number {
   return (log[length - 1] ?? 0) * 1_000 + length;
 }
-
-/** Returns a copy of the list with another item at that place. */
-export function replaceAt<Item>(items: readonly Item[], place: number, item: Item): readonly Item[] {
-  return items.map((old, at) => (at === place ? item : old));
-}

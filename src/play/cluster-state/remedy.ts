@@ -102,7 +102,7 @@ function chooseNodes(
 ): Pick<Remedy, 'nodes' | 'count'> {
   // A trial that works costs the most, so the search starts with few nodes.
   let enough = pool.map((_, place) => pool.slice(0, place + 1)).find(works) ?? pool;
-  for (const id of [...enough].reverse()) {
+  for (const id of enough.toReversed()) {
     const fewer = enough.filter((other) => other !== id);
     if (fewer.length > 0 && works(fewer)) enough = fewer;
   }

@@ -50,7 +50,7 @@ function findTwoLeaders(context: ViewContext): Damage | undefined {
 }
 
 function findTwoCommits(view: View): Damage | undefined {
-  const nodes = [...nodesOf(view)].sort((one, other) => other.commitIndex - one.commitIndex);
+  const nodes = nodesOf(view).toSorted((one, other) => other.commitIndex - one.commitIndex);
   const [furthest, ...others] = nodes;
   if (furthest === undefined) return undefined;
   for (const other of others) {

@@ -34,7 +34,7 @@ export function fitEpisodes(episodes: readonly EpisodeText[], room: number): Fit
   const folds = parts.filter(({ hasEvents }) => hasEvents).length;
   if (spare >= folds * FOLD_LENGTH) return { texts: listTexts(), eventRoom: spare - folds * FOLD_LENGTH, note: '' };
   let excess = NOTE_LENGTH - spare;
-  const inOrder = [...parts].reverse().sort((one, other) => one.rank - other.rank);
+  const inOrder = parts.toReversed().sort((one, other) => one.rank - other.rank);
   const lost = { tables: 0, episodes: 0, stories: 0 };
   for (const part of inOrder) {
     if (excess <= 0 || part.table === '') continue;
@@ -70,7 +70,7 @@ export function fitEpisodes(episodes: readonly EpisodeText[], room: number): Fit
 /** Returns the most characters for one list, so that all fit into the room and only the longest are cut. */
 export function findShare(lengths: readonly number[], room: number): number {
   let left = room;
-  for (const [place, length] of [...lengths].sort((one, other) => one - other).entries()) {
+  for (const [place, length] of lengths.toSorted((one, other) => one - other).entries()) {
     const share = left / (lengths.length - place);
     if (length > share) return share;
     left -= length;

@@ -187,7 +187,7 @@ function drawGantt({ chronicle, episodes }: Report, excerpt: Excerpt): string {
   });
   const section = (title: string, bars: readonly Bar[]): readonly string[] => {
     const lengthOf = (bar: Bar): number => placeOf(Math.min(bar.toUs, toUs)) - placeOf(bar.fromUs);
-    const longest = new Set([...bars].sort((one, other) => lengthOf(other) - lengthOf(one)).slice(0, MAX_BARS));
+    const longest = new Set(bars.toSorted((one, other) => lengthOf(other) - lengthOf(one)).slice(0, MAX_BARS));
     const lines = bars
       .filter((bar) => longest.has(bar))
       .sort((one, other) => one.fromUs - other.fromUs)

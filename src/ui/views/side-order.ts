@@ -29,7 +29,7 @@ export function keepOrder(before: Sides, sides: Sides): Sides {
     const ranks = side.map((id) => before.findIndex((old) => old.includes(id))).filter((rank) => rank >= 0);
     return ranks.length === 0 ? before.length : ranks.reduce((sum, rank) => sum + rank) / ranks.length;
   };
-  return [...sides].sort((one, other) => rankOf(one) - rankOf(other));
+  return sides.toSorted((one, other) => rankOf(one) - rankOf(other));
 }
 
 /** The place of a node on a ring of radius 1 around the origin, with the first node at the top. */

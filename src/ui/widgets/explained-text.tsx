@@ -215,7 +215,7 @@ interface TextPart {
 }
 
 // The longest forms first, so that an election timer is not taken for an election.
-const byLength = [...glossary].sort((one, other) => other.forms.length - one.forms.length);
+const byLength = glossary.toSorted((one, other) => other.forms.length - one.forms.length);
 const reference = '(?:thesis )?(?:§|Figure )\\d+(?:\\.\\d+)*|thesis errata';
 const introduction = '\\*\\*([^*\\s][^*]*)\\*\\*';
 const pattern = new RegExp(

@@ -356,7 +356,7 @@ function chooseFileBytes(folder: string): number {
 
 /** The index up to which the log is compacted after the records. 0 if they do not tell. */
 function findBaseIndex(records: readonly JournalRecord[]): number {
-  for (const { bytes } of [...records].reverse()) {
+  for (const { bytes } of records.toReversed()) {
     const operation = decodeOperations(bytes).find(({ key }) => key === HARD_STATE_KEY);
     if (operation === undefined) continue;
     const state = operation.type === 'put' ? decodeHardState(operation.value) : undefined;

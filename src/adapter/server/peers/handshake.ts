@@ -300,7 +300,7 @@ function checkCluster(self: PeerIdentity, peer: PeerIdentity): Rejection | undef
     return { status: OTHER_CLUSTER, message };
   }
   // Before a cluster is created, its members have to agree on who they are.
-  const [one, other] = [self.members, peer.members].map((members) => [...members].sort());
+  const [one, other] = [self.members, peer.members].map((members) => members.toSorted());
   const isCreating = self.clusterId === undefined && peer.clusterId === undefined;
   if (!isCreating || one?.length === 0 || other?.length === 0 || String(one) === String(other)) return undefined;
   const message = `${self.id} would create cluster ${name} with ${listed(self.members)}, but ${peer.id} with ${listed(peer.members)}. Use the same members on both.`;

@@ -136,7 +136,7 @@ export function readColumns(heading: ListRow, rows: readonly ListRow[]): NamedRo
 
 /** The column between two links can name a second student, whatever its title is. */
 function mayHaveGroups(titles: readonly string[], linkColumns: readonly number[]): boolean {
-  const [first = 0, ...later] = [...linkColumns].sort((one, other) => one - other);
+  const [first = 0, ...later] = linkColumns.toSorted((one, other) => one - other);
   const between = titles.slice(0, later.at(-1) ?? 0);
   return between.some((title, at) => at > first && !later.includes(at) && !COMMENT.test(title));
 }

@@ -46,7 +46,7 @@ async function runShell(client: HttpClient, flags: ConnectionFlags, terminal: Te
     input: isTerminal ? process.stdin : Readable.from(limitLines(decodeScript(process.stdin), MAX_SCRIPT_LINE_LENGTH)),
     ...(isTerminal ? { output: process.stdout } : {}),
     prompt: 'whitewater> ',
-    history: [...history].reverse(),
+    history: history.toReversed(),
     historySize: MAX_HISTORY_LINES,
     completer: (line: string): [string[], string] => [completeShellLine(line, session.members()), line],
   });

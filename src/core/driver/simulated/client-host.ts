@@ -208,7 +208,7 @@ export class ClientHost implements Actor {
   #nearestNodes(): readonly NodeId[] {
     const { nodes, regions } = this.#world;
     if (regions === undefined) return [];
-    return [...nodes].sort(
+    return nodes.toSorted(
       (one, other) => roundTripBetween(regions, this.id, one) - roundTripBetween(regions, this.id, other),
     );
   }

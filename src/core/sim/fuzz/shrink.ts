@@ -77,7 +77,7 @@ class Shrinker {
     let isSmaller = true;
     while (isSmaller) {
       isSmaller = false;
-      for (const node of [...nodesOfRun(this.#run)].reverse()) {
+      for (const node of nodesOfRun(this.#run).toReversed()) {
         const without = withoutNode(this.#run, node);
         if (without === undefined) continue;
         isSmaller = this.#tryWithSeeds(without, MAX_SEEDS);

@@ -14,7 +14,7 @@ export function* exportRealHtml(
   events: readonly TimelineEvent[],
   timeText: (atUs: number) => string,
 ): Generator<string, void, void> {
-  const inOrder = [...events].sort((one, other) => one.atUs - other.atUs);
+  const inOrder = events.toSorted((one, other) => one.atUs - other.atUs);
   const columns = { time: 'Time', timeWidth: 200, lanes: nodes };
   const lead = `The last ${pluralize(inOrder.length, 'event')} of ${nodes.join(', ')}.`;
   yield htmlHead('Whitewater timeline, a real cluster', tableStyle);

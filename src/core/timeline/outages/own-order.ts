@@ -76,5 +76,5 @@ export function dateReturns(events: readonly TimelineEvent[]): readonly Timeline
     const reportUs = reportsUs.get(action.node) ?? Infinity;
     return reportUs < timeOf(timed) ? { ...timed, happenedUs: reportUs } : timed;
   };
-  return [...events].reverse().map(date).reverse();
+  return events.toReversed().map(date).reverse();
 }

@@ -510,7 +510,7 @@ const lengthOf = ({ fromUs, toUs }: Span): number => Math.min(toUs, Number.MAX_S
 
 /** Drops the shorter half. */
 function dropShortest<Kept extends Span>(spans: readonly Kept[]): Kept[] {
-  const ranked = [...spans].sort((one, other) => lengthOf(one) - lengthOf(other));
+  const ranked = spans.toSorted((one, other) => lengthOf(one) - lengthOf(other));
   const dropped = new Set(ranked.slice(0, Math.floor(spans.length / 2)));
   return spans.filter((span) => !dropped.has(span));
 }

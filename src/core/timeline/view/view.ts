@@ -114,8 +114,8 @@ export function outagesIn(
 
 /** Returns when writes could commit again after that moment, across outages that overlap. Infinity if they still cannot. */
 export function findOutageEndUs(view: Parameters<typeof outagesIn>[0], atUs: number): number {
-  return [...outagesIn(view, Infinity)]
-    .sort((one, other) => one.fromUs - other.fromUs)
+  return outagesIn(view, Infinity)
+    .toSorted((one, other) => one.fromUs - other.fromUs)
     .reduce((endUs, { fromUs, toUs }) => (fromUs < endUs ? Math.max(endUs, toUs) : endUs), atUs);
 }
 

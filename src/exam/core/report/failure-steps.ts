@@ -220,7 +220,7 @@ function sentenceOfAction(
       if (sides.length === 1) {
         return says(`Only these links are cut: ${[...world.cuts].join(', ').replaceAll('>', '→')}.`, 'links');
       }
-      return says(`The network is split: ${sides.map((side) => [...side].sort().join(' ')).join(' | ')}.`, 'links');
+      return says(`The network is split: ${sides.map((side) => side.toSorted().join(' ')).join(' | ')}.`, 'links');
     }
     default:
       return plain();

@@ -21,7 +21,7 @@ const MIN_STABLE_MS = 10 * 60_000;
 export function findRecentExits({ exits, end }: LoggedServer): readonly Exit[] {
   const series: Exit[] = [];
   let stableMs = MIN_STABLE_MS;
-  for (const exit of [...exits].reverse()) {
+  for (const exit of exits.toReversed()) {
     const pauseMs = (series.at(-1) ?? exit).spot.ms - exit.spot.ms || 0;
     if (pauseMs > MAX_PAUSE_MS) break;
     stableMs = Math.max(stableMs, 2 * pauseMs);

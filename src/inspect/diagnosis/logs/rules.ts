@@ -345,7 +345,7 @@ function brokenLinks(...reasons: readonly NetworkReason[]): Rule {
         const links = [...server.links.values()].filter(
           (link) => link.reason === reason && broken.has(link) !== isPast,
         );
-        const latest = [...links].sort((one, other) => other.last.order - one.last.order)[0];
+        const latest = links.toSorted((one, other) => other.last.order - one.last.order)[0];
         if (latest === undefined) return [];
         const callers = isPast ? [] : findCallers(server, reason, links);
         const hasWhy = !isPast && callers.length === 0;

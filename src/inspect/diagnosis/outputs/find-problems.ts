@@ -134,7 +134,7 @@ export function findMemberProblems(
     const rowIn = (rows: Survey['outputs'][number]['rows'], one: Surveyed): number | undefined =>
       rows.find((row) => (row.id === undefined ? row === one[row.command] : row.id === valueOf(one, 'id')))?.[key];
     // Only the numbers of one output are from the same moment.
-    const rows = [...outputs].reverse().find((output) => rowIn(output.rows, member) !== undefined)?.rows ?? [];
+    const rows = outputs.toReversed().find((output) => rowIn(output.rows, member) !== undefined)?.rows ?? [];
     return (rowIn(rows, leader ?? member) ?? Number.NaN) - (rowIn(rows, member) ?? Number.NaN) || 0;
   };
   const addressesOf = (found: readonly Surveyed[]): readonly string[] =>

@@ -193,8 +193,8 @@ function explainRow(row: Row, typed: string, retries: readonly string[], line: s
   if (row.command === 'alarms' && typed.includes('alarm disarm')) return { ...row, alarms: [] };
   if (row.failure !== 'no-answer') return row;
   const address = row.endpoints?.[0]?.replace(/^\w+:\/\//, '');
-  const retry = [...retries]
-    .reverse()
+  const retry = retries
+    .toReversed()
     .find((line) => line.includes(line.includes('dial tcp ') ? `dial tcp ${address}:` : `/${address}"`));
   return { ...row, failure: failureIn(retry ?? ''), tlsFault: tlsFaultIn(retry ?? '') };
 }

@@ -69,7 +69,7 @@ export function readWal(segments: readonly EvidenceFile[]): ReadWal {
   const state = new WalState();
   let problem: MemberDisk['problem'];
   // The names begin with the number of the segment.
-  const ordered = [...segments].sort((one, other) => (one.path < other.path ? -1 : 1));
+  const ordered = segments.toSorted((one, other) => (one.path < other.path ? -1 : 1));
   for (const file of ordered) {
     try {
       for (const record of recordsOf(file.read())) state.add(record, file);

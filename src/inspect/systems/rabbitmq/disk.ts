@@ -35,7 +35,7 @@ export function readDisks(files: readonly EvidenceFile[]): readonly GroupDisk[] 
     folders.set(path, folder);
     return folder;
   };
-  for (const file of [...files].sort((one, other) => (one.path < other.path ? -1 : 1))) {
+  for (const file of files.toSorted((one, other) => (one.path < other.path ? -1 : 1))) {
     const node = NODE_FILE.exec(file.path)?.[1];
     if (node !== undefined) folderAt(node).files.push(file);
     const [, path, uid] = GROUP_FILE.exec(file.path) ?? [];

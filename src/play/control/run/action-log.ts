@@ -222,7 +222,7 @@ export class UndoStack {
   /** `replace` gets and returns the inverses in the order in which they would be done. */
   replaceInverses(replace: (inverses: Inverses) => Inverses): void {
     const all = this.#undoables;
-    const inverses = [...replace(all.map(({ inverse }) => inverse).reverse())].reverse();
+    const inverses = replace(all.map(({ inverse }) => inverse).reverse()).toReversed();
     for (const [place, one] of all.entries()) all[place] = { ...one, inverse: inverses[place] ?? one.inverse };
   }
 

@@ -173,7 +173,7 @@ function hours(us: number): number {
 /** Nodes that had lost their power when the page was closed: an earlier page was about to start them again. */
 function nodesWithoutPower({ actions }: Run): ReadonlySet<NodeId> {
   const nodes = new Set<NodeId>();
-  for (const { action } of [...actions].reverse()) {
+  for (const { action } of actions.toReversed()) {
     // A disk may have failed its node between two power failures.
     if (action.type === 'crash') continue;
     if (action.type !== 'power-failure' || !isByMachine(action)) break;

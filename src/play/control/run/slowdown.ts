@@ -123,7 +123,7 @@ function paceRequest(context: ViewContext, leader: NodeView, request: RequestVie
   const { view, nowUs } = context;
   const { operation, submittedUs, requestId, client, node, forwardedTo } = request;
   const attempts = listAttempts(context, request);
-  const [attempt, ...earlier] = [...attempts].reverse();
+  const [attempt, ...earlier] = attempts.toReversed();
   // A client that asks the same node again gets nowhere, unless that node has been elected since.
   const electedUs = view.leaderChanges.at(-1)?.electedUs ?? 0;
   if (attempt === undefined || earlier.some((one) => one.node === node && one.atUs > electedUs)) return undefined;

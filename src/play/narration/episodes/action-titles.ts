@@ -270,5 +270,5 @@ function sortByWeight(
   const leader = workingLeader(before)?.id;
   const weigh = (side: readonly NodeId[]): number =>
     2 * side.filter((id) => voters.includes(id)).length - (side.some((id) => id === leader) ? 1 : 0);
-  return [...sides].sort((one, other) => weigh(one) - weigh(other) || one.length - other.length);
+  return sides.toSorted((one, other) => weigh(one) - weigh(other) || one.length - other.length);
 }

@@ -40,7 +40,7 @@ export interface TimedClause {
 
 /** Joins clauses in the order of their moments. Those of one moment keep their order. */
 export function joinInOrder(all: readonly TimedClause[]): Clause | undefined {
-  const sorted = [...all].sort((one, other) => one.atUs - other.atUs);
+  const sorted = all.toSorted((one, other) => one.atUs - other.atUs);
   const texts = sorted.map(({ clause, sequel }, place) => {
     if (place === 0) return clause.text;
     return sequel !== undefined && sequel.after === sorted[place - 1] ? sequel.text : `; ${clause.text}`;

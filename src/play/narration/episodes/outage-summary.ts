@@ -113,7 +113,7 @@ function tellSeenOutages(
 }
 
 function tellBlindSpots(chronicle: Chronicle, toUs: number): string | undefined {
-  const [worst, ...others] = [...chronicle.blindSpots].sort(
+  const [worst, ...others] = chronicle.blindSpots.toSorted(
     (one, other) => findLongestGapUs(other, toUs) - findLongestGapUs(one, toUs),
   );
   if (worst === undefined) return undefined;

@@ -326,7 +326,7 @@ function hasSetback({ leadership: { state }, leaderChanges }: View): boolean {
 /** Returns the view's outages in order. One that starts at the moment of a repair continues the repaired one. */
 function listJoinedOutages(view: View): readonly ViewOutage[] {
   const joined: ViewOutage[] = [];
-  for (const one of [...outagesIn(view, Infinity)].sort((first, second) => first.fromUs - second.fromUs)) {
+  for (const one of outagesIn(view, Infinity).toSorted((first, second) => first.fromUs - second.fromUs)) {
     const last = joined.at(-1);
     if (last?.toUs === one.fromUs && view.interruptions.some(({ toUs }) => toUs === one.fromUs)) {
       joined[joined.length - 1] = { ...last, toUs: one.toUs, ...(one.isLowerBound && { isLowerBound: true }) };

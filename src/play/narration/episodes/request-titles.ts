@@ -61,7 +61,7 @@ function nameTurns({ counts: { done }, otherWrites: others, facts }: Episode): r
     else turns.push({ isRead, members: [request] });
   }
   return turns.map(({ isRead, members }) => {
-    const names = listRequests(isRead ? members : [...members].sort((one, other) => one.entryIndex - other.entryIndex));
+    const names = listRequests(isRead ? members : members.toSorted((one, other) => one.entryIndex - other.entryIndex));
     const verb = `${members.length === 1 ? 'is' : 'are'} ${isRead ? 'answered' : 'committed'}`;
     return { clause: namedClause(`${names} ${verb}`), atUs: members.at(-1)?.atUs ?? 0 };
   });

@@ -76,7 +76,7 @@ function nameMajority(voters: readonly NodeId[]): string {
 /** Empty if the node takes all nodes for voters, and is right. */
 function listMembers(view: View, { id, configuration }: NodeView): readonly string[] {
   const { voters, outgoing, learners } = configuration;
-  const countsAll = outgoing.length === 0 && isSameData([...voters].sort(), [...view.world.nodes].sort());
+  const countsAll = outgoing.length === 0 && isSameData(voters.toSorted(), view.world.nodes.toSorted());
   if (countsAll && membershipNow(view, id) === 'voter') return [];
   return Object.entries({ Voters: voters, 'Old voters': outgoing, Learners: learners }).flatMap(([name, ids]) =>
     ids.length === 0 ? [] : `${name} in its own configuration: ${listed(ids)}.`,

@@ -38,6 +38,6 @@ export const overtakingWords: Wordings<'overtaking'> = {
 
 /** Returns true if the node that has applied the most entries still has that value. */
 function isCurrent({ operation, value }: FactOf<'overtaking'>, { view }: Now): boolean {
-  const [ahead] = [...nodesOf(view)].sort((one, other) => other.lastApplied - one.lastApplied);
+  const [ahead] = nodesOf(view).toSorted((one, other) => other.lastApplied - one.lastApplied);
   return ahead !== undefined && isKeyKnown(ahead, operation.key) && ahead.store.get(operation.key) === value;
 }

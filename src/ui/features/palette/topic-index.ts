@@ -118,7 +118,7 @@ export async function indexTopics<One extends Topic>(
 type Hits = ReadonlyMap<number, SearchResult>;
 
 function keepBest(hits: readonly SearchResult[]): Hits {
-  return new Map([...hits].sort((one, other) => one.score - other.score).map((hit) => [Number(hit.id), hit]));
+  return new Map(hits.toSorted((one, other) => one.score - other.score).map((hit) => [Number(hit.id), hit]));
 }
 
 function shareOf(hit: SearchResult | undefined): number {

@@ -16,7 +16,7 @@ export function readSteps(text: string): Steps {
 }
 
 export function storeSteps(text: string, { past, future }: Steps): void {
-  const stored = { text, past: takeFitting([...past].reverse()).reverse(), future: takeFitting(future) };
+  const stored = { text, past: takeFitting(past.toReversed()).reverse(), future: takeFitting(future) };
   remember('typed-steps', JSON.stringify(stored), 'sessionStorage');
 }
 

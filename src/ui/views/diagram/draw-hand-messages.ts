@@ -98,7 +98,7 @@ function labelArrows(pen: Pen, arrows: readonly Arrow[]): void {
   if (arrows.length * MIN_ARROW_PX > pen.lanes.width) return;
   const taken = new Set<number>();
   const heightOf = ({ line }: Arrow): number => Math.abs(line[3] - line[1]);
-  const sorted = [...arrows].sort((one, other) => heightOf(one) - heightOf(other));
+  const sorted = arrows.toSorted((one, other) => heightOf(one) - heightOf(other));
   for (const fate of ['received', 'waiting']) {
     for (const arrow of sorted.filter((one) => one.fate === fate)) {
       for (const text of listLabels(pen, arrow.subject)) if (writeAlong(pen, arrow, text, taken)) break;

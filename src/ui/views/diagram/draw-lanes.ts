@@ -39,7 +39,7 @@ export function drawPartitions(pen: Pen): void {
   context.lineWidth = 1.5;
   context.setLineDash([1.5, 4.5]);
   for (const [network, fromX, toX] of visibleSpans(pen, tables.whole.outline.networks)) {
-    const sides = [...sidesOf(network)].sort((one, other) => other.length - one.length);
+    const sides = sidesOf(network).toSorted((one, other) => other.length - one.length);
     if (sides.length < 2) continue;
     pen.drawn?.add('split');
     const laneSides = lanes.nodes.map(({ actor }) => sides.findIndex((side) => side.includes(actor)));

@@ -78,7 +78,7 @@ function spread(row: readonly Disc[], left: number, right: number): void {
     free = disc.x + PITCH_PX;
   }
   free = right;
-  for (const disc of [...row].reverse()) {
+  for (const disc of row.toReversed()) {
     disc.x = Math.min(disc.x, free);
     free = disc.x - PITCH_PX;
   }

@@ -87,7 +87,7 @@ interface Group {
 function groupByValue(compared: readonly NodeView[], key: string): readonly Group[] {
   const nodes = compared.filter((node) => isKeyKnown(node, key));
   const rank = ({ lastApplied, role }: NodeView): number => lastApplied + (role === 'leader' ? 0.5 : 0);
-  const newestFirst = [...nodes].sort((one, other) => rank(other) - rank(one));
+  const newestFirst = nodes.toSorted((one, other) => rank(other) - rank(one));
   const [newest] = newestFirst;
   // `null` stands for a value that is not applied yet.
   const valueOf = (node: NodeView): string | null | undefined =>

@@ -33,7 +33,7 @@ const MAX_TERM_ENDS = 8;
 
 /** Finds all places by bisection, so it reads few entries of a long log. */
 export function findLogPlaces(logs: readonly ShownLog[]): LogPlaces {
-  const longestFirst = [...logs].sort((one, other) => lastIndexOf(other) - lastIndexOf(one));
+  const longestFirst = logs.toSorted((one, other) => lastIndexOf(other) - lastIndexOf(one));
   const ends = highestFirst(logs.map(lastIndexOf));
   return {
     newest: ends[0] ?? 0,

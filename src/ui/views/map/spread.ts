@@ -27,7 +27,7 @@ const MAX_NEIGHBOURS = 20;
 export function findFreeSpot(wanted: Box, taken: readonly Box[], area: Box): Box | undefined {
   const start = keepInside(wanted, area);
   // That place is the wanted one, or it touches the sides of other boxes.
-  const near = [...taken].sort((one, other) => distance(one, start) - distance(other, start)).slice(0, MAX_NEIGHBOURS);
+  const near = taken.toSorted((one, other) => distance(one, start) - distance(other, start)).slice(0, MAX_NEIGHBOURS);
   const xs = [start.x, ...near.flatMap(({ x, width }) => [x - start.width - 1, x + width + 1])];
   const ys = [start.y, ...near.flatMap(({ y, height }) => [y - start.height - 1, y + height + 1])];
   return xs

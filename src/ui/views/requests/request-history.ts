@@ -106,5 +106,5 @@ export class RequestHistory {
 }
 
 function medianOf(values: readonly number[]): number | undefined {
-  return [...values].sort((one, other) => one - other)[Math.floor(values.length / 2)];
+  return values.toSorted((one, other) => one - other)[Math.floor(values.length / 2)];
 }

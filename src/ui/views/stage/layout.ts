@@ -129,7 +129,7 @@ export function layOut(
     return { ...SMALLEST, nodes: placeOnRing(nodes, room.box, 0, SMALLEST), islands: [], borders: [] };
   };
   const found = findBest();
-  const ordered = [...found.nodes].sort((one, other) => nodes.indexOf(one.id) - nodes.indexOf(other.id));
+  const ordered = found.nodes.toSorted((one, other) => nodes.indexOf(one.id) - nodes.indexOf(other.id));
   return {
     ...found,
     box: room.box,

@@ -40,7 +40,7 @@ export function useArrangedNetwork(network: Network): readonly [Network, (sides:
 /** The same text for any order of the sides and of their nodes. */
 function printSides(sides: Sides): string {
   return sides
-    .map((side) => [...side].sort().join())
+    .map((side) => side.toSorted().join())
     .sort()
     .join('|');
 }

@@ -88,7 +88,7 @@ function findWriteOn(
   const { view, shownUs, playback, clock } = playground;
   const node = view.nodes[id];
   if (node === undefined) return undefined;
-  const writes = [...followedWrites(playground)].sort(
+  const writes = followedWrites(playground).toSorted(
     (one, other) => (other.entry?.index ?? 0) - (one.entry?.index ?? 0),
   );
   for (const { request, entry } of writes) {

@@ -95,7 +95,7 @@ function findIsland({ islands }: StageLayout, at: Point): Island | undefined {
   const isAmong =
     islands.some(({ x, y }) => x <= at.x && y <= at.y) &&
     islands.some(({ x, y, width, height }) => x + width >= at.x && y + height >= at.y);
-  return isAmong ? [...islands].sort((one, other) => distanceToBox(at, one) - distanceToBox(at, other))[0] : undefined;
+  return isAmong ? islands.toSorted((one, other) => distanceToBox(at, one) - distanceToBox(at, other))[0] : undefined;
 }
 
 /** The node has to clear the outline of the ring, and must not touch another node. */
