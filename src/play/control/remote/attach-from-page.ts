@@ -11,7 +11,7 @@ import { RemoteCluster } from './remote-cluster.ts';
 import { UnopenedError } from './remote-nodes.ts';
 import { describeMissingAccess } from './local-network-access.ts';
 import { browserMembers } from './browser-members.ts';
-import { browserRecordings } from './recording/browser-recordings.ts';
+import { indexedDbStore } from './recording/indexed-db-store.ts';
 import { noteUsedSecret } from './recording/page-secrets.ts';
 import { createPageClock } from './page-clock.ts';
 
@@ -30,7 +30,7 @@ export async function attachFromPage(text: string, token?: string): Promise<Atta
     isBrowser: true,
     link: access && (await HostedLink.connect(access, (url) => new WebSocket(url), probeParent)),
     seats: browserSeats,
-    recordings: browserRecordings,
+    recordings: indexedDbStore,
     nowUs: createPageClock(),
     members: browserMembers,
     // Browsers offer `crypto.randomUUID` only to pages of this machine and to those with TLS.

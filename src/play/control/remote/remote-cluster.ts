@@ -35,9 +35,9 @@ import { HostedAttachment, type SeatMemory } from './hosted-attachment.ts';
 import type { HostedLink } from './hosted-link.ts';
 import { commitChange, UncommittedError } from './commit-change.ts';
 import { TimelineFeed } from './recording/timeline-feed.ts';
-import { PageRecording } from './recording/page-recording.ts';
+import { RecordingCoordinator } from './recording/recording-coordinator.ts';
 import type { RecordingStore } from './recording/recording-store.ts';
-import { withinLimit } from './recording/recordings.ts';
+import { withinLimit } from './recording/recording-opener.ts';
 import { RemoteClerk } from './remote-clerk.ts';
 import { createNonce } from '../../../adapter/protocol/attach-protocol.ts';
 import { describeChange } from '../../../core/timeline/describe/describe-membership.ts';
@@ -91,7 +91,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
   protected undoStack = new UndoStack();
   protected readonly requestIds = new RequestIds();
   readonly #options: RemoteClusterOptions;
-  readonly #recording: PageRecording;
+  readonly #recording: RecordingCoordinator;
   #feed = new TimelineFeed();
   #nodes: RemoteNodes;
   #rates = new RateMeter();
@@ -118,7 +118,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     const { recordings: store, token, link, nowUs } = options;
     const tell = (notice: ClusterUpdate): void => this.#tell(notice);
     this.#options = options;
-    this.#recording = new PageRecording({ store, token, isHosted: link !== undefined, nowUs, tell });
+    this.#recording = new RecordingCoordinator({ store, token, isHosted: link !== undefined, nowUs, tell });
     this.#nodes = this.#connect(options.address, this.#feed);
   }
 
@@ -315,7 +315,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     this.#attached.hosted?.close();
     await this.#attached.member?.stop();
     this.#nodes.close();
-    void this.#feed.recorder.close();
+    void this.#feed.writer.close();
     this.close();
   }
 
@@ -555,7 +555,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     clerk.close();
     load.close();
     this.#nodes.close();
-    const closing = withinLimit(this.#feed.recorder.close()).catch(() => false);
+    const closing = withinLimit(this.#feed.writer.close()).catch(() => false);
     member?.stop().catch((error: unknown) => this.notify('problem', errorMessage(error)));
     this.requests.abandon(`${REPLACED}, so the outcome is unknown.`);
     this.undoStack = new UndoStack();

@@ -34,7 +34,7 @@ export async function deleteOrphans(): Promise<void> {
   }
   // A page that attaches to a real cluster does this too, but may never do so again.
   if (names.includes('whitewater/recordings')) {
-    const { deleteExpiredRecordings } = await loadChunk(import('../remote/recording/browser-recordings.ts'));
+    const { deleteExpiredRecordings } = await loadChunk(import('../remote/recording/indexed-db-store.ts'));
     await deleteExpiredRecordings();
   }
 }

@@ -1,7 +1,7 @@
-import { browserRecordings } from './browser-recordings.ts';
+import { indexedDbStore } from './indexed-db-store.ts';
 import { RecordingList } from './recording-list.ts';
 
 /** The recordings of this browser, for the panel Runs. */
-export const pageList = new RecordingList(browserRecordings);
+export const pageList = new RecordingList(indexedDbStore);
 
-export const onRelease = (listener: () => void): (() => void) => browserRecordings.onRelease(listener);
+export const onRelease = (listener: () => void): (() => void) => indexedDbStore.onRelease(listener);

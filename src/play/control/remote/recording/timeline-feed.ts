@@ -1,18 +1,18 @@
 import { EventMerge } from '../../../../core/timeline/events/event-merge.ts';
 import type { TimelineEvent } from '../../../../core/timeline/events/event.ts';
-import { Recorder } from './recorder.ts';
-import type { ContinuedRecording } from './recordings.ts';
+import { RecordingWriter } from './recording-writer.ts';
+import type { ContinuedRecording } from './recording-opener.ts';
 
 /** Takes the events of one attachment, for its view and for the storage. */
 export class TimelineFeed {
   readonly merge: EventMerge;
-  readonly recorder: Recorder;
+  readonly writer: RecordingWriter;
   readonly continued: ContinuedRecording | undefined;
 
   constructor(continued?: ContinuedRecording) {
     const afterUs = continued?.claimed.head.untilUs;
     this.merge = new EventMerge(afterUs);
-    this.recorder = new Recorder(afterUs);
+    this.writer = new RecordingWriter(afterUs);
     this.continued = continued;
     const reason = 'The stored timeline ends before its answer.';
     for (const [requestId, actor] of continued?.restored.openRequests ?? []) {
@@ -23,6 +23,6 @@ export class TimelineFeed {
 
   add(stream: string, events: readonly TimelineEvent[]): void {
     this.merge.add(stream, events);
-    this.recorder.add(stream, events);
+    this.writer.add(stream, events);
   }
 }

@@ -5,11 +5,11 @@ import { Simulator } from '../../../../../src/core/sim/simulator.ts';
 import type { TimelineEvent } from '../../../../../src/core/timeline/events/event.ts';
 import { deleteExpired } from '../../../../../src/play/control/remote/recording/expiry.ts';
 import { INVITATION_KEY, readKeptKeys } from '../../../../../src/play/control/remote/recording/page-secrets.ts';
-import { Recorder } from '../../../../../src/play/control/remote/recording/recorder.ts';
+import { RecordingWriter } from '../../../../../src/play/control/remote/recording/recording-writer.ts';
 import { RecordingCipher } from '../../../../../src/play/control/remote/recording/recording-format.ts';
 import { keepKeysBefore } from '../../../../../src/play/control/remote/recording/recording-keys.ts';
 import { RecordingList } from '../../../../../src/play/control/remote/recording/recording-list.ts';
-import { Recordings } from '../../../../../src/play/control/remote/recording/recordings.ts';
+import { RecordingOpener } from '../../../../../src/play/control/remote/recording/recording-opener.ts';
 import { stubStorage } from '../../../../promises/stub-storage.ts';
 import { MemoryRecordings } from './memory-recordings.ts';
 
@@ -50,10 +50,10 @@ async function record(
   event: TimelineEvent,
   { token = INVITATION, isWaking = false, hasHeard = true } = {},
 ): Promise<string> {
-  const recordings = new Recordings(browser.openPage(), token, token === INVITATION);
-  const claiming = recordings.begin('cluster', defaultRunConfig, Date.now() * 1_000);
-  const recorder = new Recorder(undefined);
-  recorder.start(claiming, {
+  const opener = new RecordingOpener(browser.openPage(), token, token === INVITATION);
+  const claiming = opener.begin('cluster', defaultRunConfig, Date.now() * 1_000);
+  const writer = new RecordingWriter(undefined);
+  writer.start(claiming, {
     nowUs: () => 3e6,
     findCompleteUs: () => 3e6,
     isWaking: () => isWaking,
@@ -61,10 +61,10 @@ async function record(
     onLoss: () => expect.unreachable(),
     onEnd: (reason) => expect.unreachable(reason),
   });
-  await vi.waitUntil(() => recorder.identity);
-  if (hasHeard) recorder.add('n2', startOfNode);
-  recorder.add(event.actor, [event]);
-  expect(await recorder.close()).toBe(true);
+  await vi.waitUntil(() => writer.identity);
+  if (hasHeard) writer.add('n2', startOfNode);
+  writer.add(event.actor, [event]);
+  expect(await writer.close()).toBe(true);
   return (await claiming).id;
 }
 

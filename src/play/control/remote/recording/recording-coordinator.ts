@@ -7,16 +7,16 @@ import { deleteExpired } from './expiry.ts';
 import { HAS_HOLE } from './holes.ts';
 import { formatIdentity, isSameIdentity } from './recording-identity.ts';
 import type { RecordingStore } from './recording-store.ts';
-import { type ContinuedRecording, Recordings, withinLimit } from './recordings.ts';
-import type { Recorder } from './recorder.ts';
+import { type ContinuedRecording, RecordingOpener, withinLimit } from './recording-opener.ts';
+import type { RecordingWriter } from './recording-writer.ts';
 
 const ADVICE = 'save it with Share and export';
 const DAMAGED = 'A new timeline starts. Runs has an earlier one, but that is damaged.';
 
-/** The last recorder of this page. The page attaches anew before it gives up the cluster that it shows, which can be the same one. */
-const lastRecorders = new WeakMap<RecordingStore, Recorder>();
+/** The last writer of this page. The page attaches anew before it gives up the cluster that it shows, which can be the same one. */
+const lastWriters = new WeakMap<RecordingStore, RecordingWriter>();
 
-interface PageRecordingOptions {
+interface CoordinatorOptions {
   /** Left out outside a browser. */
   readonly store: RecordingStore | undefined;
   readonly token: string | undefined;
@@ -26,19 +26,22 @@ interface PageRecordingOptions {
   readonly tell: (notice: ClusterUpdate) => void;
 }
 
-/** Decides which recording a page writes, and tells the person what the browser does not keep. No failure of the storage gets out of it. */
-export class PageRecording {
-  readonly #options: PageRecordingOptions;
+/**
+ * Records one attachment of a page. A {@link RecordingOpener} chooses and claims the recording, and a {@link RecordingWriter} adds the
+ * events to it. Both use the {@link RecordingStore}. A failure of the storage becomes a notice to the person, and is never thrown.
+ */
+export class RecordingCoordinator {
+  readonly #options: CoordinatorOptions;
   /** Undefined if the page stores nothing. */
-  #recordings: Recordings | undefined;
-  /** The recorder of the attachment that this one replaces. It has released its recording. */
-  #suspended: { readonly recorder: Recorder; readonly recordings: Recordings } | undefined;
+  #opener: RecordingOpener | undefined;
+  /** The writer of the attachment that this one replaces. It has released its recording. */
+  #suspended: { readonly writer: RecordingWriter; readonly opener: RecordingOpener } | undefined;
 
-  constructor(options: PageRecordingOptions) {
+  constructor(options: CoordinatorOptions) {
     const { store, token, isHosted } = options;
     this.#options = options;
-    this.#recordings =
-      store && token !== undefined && token !== '' ? new Recordings(store, token, isHosted) : undefined;
+    this.#opener =
+      store && token !== undefined && token !== '' ? new RecordingOpener(store, token, isHosted) : undefined;
   }
 
   /** Resolves to the recording that goes on, if there is one. */
@@ -47,25 +50,25 @@ export class PageRecording {
     if (store === undefined) return undefined;
     // Runs reports a storage that fails.
     deleteExpired(store).catch(() => undefined);
-    if (this.#recordings === undefined) {
+    if (this.#opener === undefined) {
       const message = `Without a token, the browser does not store this timeline. Before a reload, ${ADVICE}.`;
       tell({ type: 'notice', level: 'info', message });
       return undefined;
     }
     try {
       const identity = this.#identify(nodes, introduction);
-      const last = lastRecorders.get(store);
+      const last = lastWriters.get(store);
       if (last?.identity !== undefined && isSameIdentity(last.identity, identity)) {
-        this.#suspended = { recorder: last, recordings: this.#recordings };
+        this.#suspended = { writer: last, opener: this.#opener };
         await withinLimit(last.suspend());
       }
-      const found = await this.#recordings.find(identity, nowUs);
+      const found = await this.#opener.find(identity, nowUs);
       if (found.type === 'damaged') this.#tellProblem(DAMAGED);
       if (found.type === 'ended') tell({ type: 'notice', level: 'info', message: describeEnded(found.savedMs) });
       if (found.type === 'continued' && found.restored.hasHole) this.#tellProblem(HAS_HOLE);
       return found.type === 'continued' ? found : undefined;
     } catch (error) {
-      this.#recordings = undefined;
+      this.#opener = undefined;
       const effect = `So this page continues no earlier timeline, and does not store this one. Before a reload, ${ADVICE}.`;
       this.#tellProblem(`${describeStorageFailure(error)} ${effect}`);
       return undefined;
@@ -74,22 +77,22 @@ export class PageRecording {
 
   /** `introduction` is the nodes' own, without the configuration of a continued timeline. */
   start(
-    { recorder, continued }: TimelineFeed,
+    { writer, continued }: TimelineFeed,
     nodes: RemoteNodes,
     introduction: ClusterIntroduction,
     deviceNames: Readonly<Record<NodeId, string>> | undefined,
   ): void {
-    void this.#suspended?.recorder.close();
+    void this.#suspended?.writer.close();
     this.#suspended = undefined;
-    if (this.#recordings === undefined) return void recorder.close();
+    if (this.#opener === undefined) return void writer.close();
     const { store, nowUs } = this.#options;
-    if (store !== undefined) lastRecorders.set(store, recorder);
+    if (store !== undefined) lastWriters.set(store, writer);
     const identify = (): string => this.#identify(nodes, introduction);
     const claiming =
       continued === undefined
-        ? this.#recordings.begin(identify(), introduction.config, nodes.startedUs)
+        ? this.#opener.begin(identify(), introduction.config, nodes.startedUs)
         : Promise.resolve(continued.claimed);
-    recorder.start(claiming, {
+    writer.start(claiming, {
       nowUs: () => nowUs() - nodes.startedUs,
       findCompleteUs: () => nodes.findCompleteUs(),
       isWaking: () => nodes.isWaking,
@@ -102,11 +105,11 @@ export class PageRecording {
   }
 
   /** Call it in place of {@link start} if the attachment has failed. The cluster that the page still shows is then recorded again. */
-  abandon({ recorder, continued }: TimelineFeed): void {
-    void recorder.close();
+  abandon({ writer, continued }: TimelineFeed): void {
+    void writer.close();
     continued?.claimed.release();
     const suspended = this.#suspended;
-    void suspended?.recorder.resume((id, attachments) => suspended.recordings.reclaim(id, attachments));
+    void suspended?.writer.resume((id, attachments) => suspended.opener.reclaim(id, attachments));
   }
 
   /** The invitation tells a hosted cluster from all others, and its id comes only with its nodes. */

@@ -6,7 +6,7 @@ import type { TimelineEvent } from '../../../../core/timeline/events/event.ts';
 import { ContactTracker } from '../../../../core/timeline/outages/contact-tracker.ts';
 import { describeStorageFailure } from '../../browser/storage-words.ts';
 import type { PartRange, RecordingHead } from './recording-format.ts';
-import type { ClaimedRecording } from './recordings.ts';
+import type { ClaimedRecording } from './recording-opener.ts';
 import { isLossOfContact, isWriteOrFault } from './write-or-fault.ts';
 
 const WRITE_EVERY_MS = 500;
@@ -19,7 +19,7 @@ const COMPLETE_US = 30_000_000;
 /** The most events that wait for a write which has not ended. */
 const MAX_UNWRITTEN_EVENTS = 200_000;
 
-export interface RecorderPorts {
+export interface WriterPorts {
   /** The present moment of the timeline. */
   readonly nowUs: () => number;
   /** The time before which no more events are expected. */
@@ -36,11 +36,11 @@ export interface RecorderPorts {
 
 interface OpenRecording {
   readonly claimed: ClaimedRecording;
-  readonly ports: RecorderPorts;
+  readonly ports: WriterPorts;
   head: RecordingHead;
   /** The number for the next thinned part. */
   nextThinned: number;
-  /** Ends the claim. Undefined while the recorder is suspended. */
+  /** Ends the claim. Undefined while the writer is suspended. */
   release: (() => void) | undefined;
 }
 
@@ -54,7 +54,7 @@ interface OpenRecording {
  * Thinning leaves most parts empty. The others move up to consecutive numbers, so two ranges in the head name all parts of an
  * attachment, and a reader can tell exactly which one is missing.
  */
-export class Recorder {
+export class RecordingWriter {
   /** Undefined once the storing has ended. */
   #merge: EventMerge | undefined;
   readonly #contacts = new ContactTracker();
@@ -62,7 +62,7 @@ export class Recorder {
   readonly #kept: IndexedEvent[] = [];
   /** The parts that still have all their heartbeats, the oldest first. */
   readonly #complete: { readonly number: number; readonly events: readonly IndexedEvent[] }[] = [];
-  /** The sizes of the parts that this recorder has stored. */
+  /** The sizes of the parts that this writer has stored. */
   readonly #partBytes = new Map<number, number>();
   #open: OpenRecording | undefined;
   #hasHead: boolean;
@@ -102,7 +102,7 @@ export class Recorder {
     } else if ((this.#merge?.size ?? 0) > MAX_UNWRITTEN_EVENTS) this.#fail(ports, 'The browser’s storage is too slow.');
   }
 
-  start(claiming: Promise<ClaimedRecording>, ports: RecorderPorts): void {
+  start(claiming: Promise<ClaimedRecording>, ports: WriterPorts): void {
     this.#timer = setInterval(() => this.#write(), WRITE_EVERY_MS);
     this.#run(ports, async () => {
       const claimed = await claiming;
@@ -239,7 +239,7 @@ export class Recorder {
     this.#hasHead = true;
   }
 
-  #run(ports: RecorderPorts, work: () => Promise<void>): void {
+  #run(ports: WriterPorts, work: () => Promise<void>): void {
     // Later, because the work can add events.
     this.#work = Promise.resolve()
       .then(work)
@@ -247,7 +247,7 @@ export class Recorder {
       .finally(() => (this.#work = undefined));
   }
 
-  #fail({ onEnd }: RecorderPorts, reason: string, error?: unknown): void {
+  #fail({ onEnd }: WriterPorts, reason: string, error?: unknown): void {
     if (this.#merge === undefined) return;
     this.#end();
     onEnd(reason, error);

@@ -24,7 +24,7 @@ const lockOf = (id: string): string => `${DATABASE}/${id}`;
 const startingWith = (prefix: string): IDBKeyRange => IDBKeyRange.bound(prefix, `${prefix}\uFFFF`);
 
 /** The recordings in IndexedDB, under the keys `head/ID` and `part/ID/NUMBER`. */
-class BrowserRecordings implements RecordingStore {
+class IndexedDbStore implements RecordingStore {
   readonly #store = createStore(DATABASE, 'recordings');
   /** The recordings whose lock the browser has taken away. Another page may write them now. */
   readonly #lost = new Set<string>();
@@ -127,8 +127,8 @@ async function isLocked(name: string): Promise<boolean> {
   }
 }
 
-export const browserRecordings = new BrowserRecordings();
+export const indexedDbStore = new IndexedDbStore();
 
 export async function deleteExpiredRecordings(): Promise<void> {
-  await deleteExpired(browserRecordings);
+  await deleteExpired(indexedDbStore);
 }

@@ -44,8 +44,8 @@ interface Candidate {
   readonly head: RecordingHead;
 }
 
-/** The recordings that one token opens. Each method rejects if the storage fails. */
-export class Recordings {
+/** Finds or begins a recording that one token decrypts, and claims it for this page. Each method rejects if the storage fails. */
+export class RecordingOpener {
   readonly #store: RecordingStore;
   readonly #cipher: RecordingCipher;
   readonly #isHosted: boolean;
