@@ -1,6 +1,6 @@
 import { majorityOf } from '../../core/base/majority.ts';
 import { withFittingLeaders } from './commit-leaders.ts';
-import { findFactPossibility } from './fact-possibility.ts';
+import { findPossibilityWithFacts } from './possibility-with-facts.ts';
 import { type History, playHistory, emptyLogs, votersOf } from './history.ts';
 import { hasFacts, logsOf, type TypedLogs } from './typed-logs.ts';
 import { findPossibility, type Possibility } from './possibility.ts';
@@ -39,7 +39,7 @@ export function analyze(typedLogs: TypedLogs, { maxTerm }: { readonly maxTerm?: 
 /** Saved stories open with the history that this finds, so it must stay the same for the same logs. */
 export function searchHistory(typedLogs: TypedLogs, maxTerm?: number): Possibility {
   const logs = typedLogs.nodes.map(({ log }) => log);
-  return hasFacts(typedLogs) ? findFactPossibility(typedLogs, maxTerm) : findPossibility(logs, maxTerm);
+  return hasFacts(typedLogs) ? findPossibilityWithFacts(typedLogs, maxTerm) : findPossibility(logs, maxTerm);
 }
 
 /** Returns the terms after `history` in which an entry of that node is lost. Undefined if it is safe. */
