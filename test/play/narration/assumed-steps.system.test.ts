@@ -5,7 +5,7 @@ import { describeMembership } from '../../../src/play/narration/moment/member-no
 import { describeDetails, describeProgress } from '../../../src/play/narration/moment/request-status-words.ts';
 import { describeSide } from '../../../src/play/narration/moment/side-words.ts';
 import { contextOf } from '../../../src/play/narration/narrated.ts';
-import { wordCheck } from '../../../src/play/narration/words/checks/check-words.ts';
+import { wordCheck } from '../../../src/play/narration/words/checks/check-sentence.ts';
 import { thirdPerson } from '../../../src/play/narration/words/voice.ts';
 import { pasteLines } from '../../support/by-hand-scenarios.ts';
 import { narrateEvents } from '../../support/narrated.ts';

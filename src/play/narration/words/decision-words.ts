@@ -10,7 +10,7 @@ import { findSabotage } from '../decisions/broken-rules.ts';
 import type { Decision, IndexRange, Input, DecisionVerdict } from '../decisions/decision.ts';
 import { findEvent, findValues } from '../decisions/verdict.ts';
 import { describeOnScreen } from '../names/event-words.ts';
-import { type CheckSentence, wordCheck } from './checks/check-words.ts';
+import { type CheckSentence, wordCheck } from './checks/check-sentence.ts';
 import { explainRepeats, wordDifference, wordEffects } from './effect-words.ts';
 import { thirdPerson, type Voice } from './voice.ts';
 import type { Source } from './wording.ts';

@@ -2,16 +2,8 @@ import { durationOf } from '../../../../core/base/text.ts';
 import type { Comparison, ElectionChecks } from '../../../../core/raft/check.ts';
 import { nameNodes, verbFor } from '../../names/node-names.ts';
 import type { Voice } from '../voice.ts';
-import {
-  type CheckWordings,
-  failedIf,
-  nameCountedLearners,
-  nameCounts,
-  nameMajority,
-  noted,
-  OURS,
-  sectionOfCount,
-} from './check-wording.ts';
+import { type CheckWordings, failedIf, noted, OWN_RULE } from './check-wording.ts';
+import { nameCountedLearners, nameCounts, nameMajority, sectionOfCount } from './count-words.ts';
 
 export const electionChecks: CheckWordings<keyof ElectionChecks> = {
   term: {
@@ -20,13 +12,16 @@ export const electionChecks: CheckWordings<keyof ElectionChecks> = {
       messageTerm === currentTerm
         ? `Term ${messageTerm} is ${its} own term`
         : `Term ${messageTerm} is ${messageTerm > currentTerm ? 'newer' : 'older'} than ${its} term ${currentTerm}`,
-    so: ({ result, isPreVote }) => (result === 'higher' && isPreVote ? '. A pre-vote changes no term' : undefined),
+    consequence: ({ result, isPreVote }) =>
+      result === 'higher' && isPreVote ? '. A pre-vote changes no term' : undefined,
     mark: ({ result }) => failedIf(result === 'stale'),
-    act: (result) => (result === 'stale' ? 'reject the message' : 'treat the message as current'),
+    action: (result) => (result === 'stale' ? 'reject the message' : 'treat the message as current'),
   },
   'may-campaign': {
     section: ({ standing }) =>
-      ({ voter: '§5.2', leader: '§5.2', learner: 'thesis §4.2.1', outsider: 'thesis §4.2.2', removed: OURS })[standing],
+      ({ voter: '§5.2', leader: '§5.2', learner: 'thesis §4.2.1', outsider: 'thesis §4.2.2', removed: OWN_RULE })[
+        standing
+      ],
     fact: ({ standing, result }) => {
       if (standing === 'voter') return 'It is a voter, and does not lead';
       if (standing === 'leader') return 'It is the leader, which has no election timer';
@@ -41,18 +36,18 @@ export const electionChecks: CheckWordings<keyof ElectionChecks> = {
       votedFor === undefined
         ? `${It} ${has} not voted in term ${term}`
         : `${It} ${has} voted for ${isOtherDisk ? 'another disk of ' : ''}${votedFor} in term ${term}`,
-    so: ({ result }) => (result === 'vote-repeat' ? ', and may repeat that vote' : undefined),
+    consequence: ({ result }) => (result === 'vote-repeat' ? ', and may repeat that vote' : undefined),
     mark: ({ result }) => failedIf(result === 'vote-taken'),
-    act: (result) => (result === 'vote-taken' ? 'refuse' : 'treat its vote as free'),
+    action: (result) => (result === 'vote-taken' ? 'refuse' : 'treat its vote as free'),
   },
   'up-to-date': {
     section: '§5.4.1',
     fact: compareLogEnds,
-    so: ({ candidate, candidateEnd, ownEnd, result }) =>
+    consequence: ({ candidate, candidateEnd, ownEnd, result }) =>
       candidateEnd.index === ownEnd.index && candidateEnd.term === ownEnd.term
         ? undefined
         : `, so ${candidate}’s is ${result ? 'more' : 'less'} up to date`,
-    act: (result) => (result ? 'accept that log as up to date' : 'refuse'),
+    action: (result) => (result ? 'accept that log as up to date' : 'refuse'),
   },
   'no-recent-leader': {
     section: ({ isPreVote }) => (isPreVote ? 'thesis §9.6' : 'thesis §4.2.3'),
@@ -75,7 +70,7 @@ export const electionChecks: CheckWordings<keyof ElectionChecks> = {
         ? `${It} ${has} already counted ${voter}’s answer`
         : `${It} ${has} no ${isPreVote ? 'pre-vote' : 'vote'} of ${voter} for term ${term} yet`;
     },
-    act: (result) => `${result ? 'count' : 'ignore'} this answer`,
+    action: (result) => `${result ? 'count' : 'ignore'} this answer`,
   },
   'own-vote-saved': { section: 'Figure 2', fact: () => 'Its own vote is not on disk yet' },
   'vote-majority': {
@@ -87,8 +82,8 @@ export const electionChecks: CheckWordings<keyof ElectionChecks> = {
         voters.length === 0 ? `no ${unit}` : `the ${verbFor(voters, unit, `${unit}s`)} of ${nameNodes(voters, 5)}`;
       return `${nameCountedLearners(count)}${It} count${s} ${whose}: ${nameCounts(tallies)}`;
     },
-    so: nameMajority,
-    act: (result) => (result ? 'take that for a majority' : 'wait for a majority of the voters'),
+    consequence: nameMajority,
+    action: (result) => (result ? 'take that for a majority' : 'wait for a majority of the voters'),
   },
   'quorum-contact': {
     section: 'thesis §6.2',
@@ -106,7 +101,7 @@ export const electionChecks: CheckWordings<keyof ElectionChecks> = {
       if (result) return `${It} ${is} a ${role} in term ${term}, which already has the leader ${leader}`;
       return `${leader} acts as the leader of term ${term}, but ${role === 'leader' ? 'it leads that term itself' : `it knows ${other} as that leader`}`;
     },
-    so: ({ result }, { it, s }) => (result ? `, so ${it} give${s} up` : undefined),
+    consequence: ({ result }, { it, s }) => (result ? `, so ${it} give${s} up` : undefined),
   },
 };
 

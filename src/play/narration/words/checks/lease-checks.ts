@@ -1,9 +1,9 @@
 import { durationOf, percent } from '../../../../core/base/text.ts';
 import type { LeaseChecks } from '../../../../core/raft/check.ts';
-import { type CheckWordings, noted, VARIANT } from './check-wording.ts';
+import { type CheckWordings, noted, VARIANT_OF } from './check-wording.ts';
 
 const section = 'thesis §6.4.1';
-const variant = `${VARIANT} ${section}`;
+const variant = `${VARIANT_OF} ${section}`;
 
 const nameDrift = (driftPpm: number): string =>
   driftPpm === 0 ? '' : `, and clocks may drift by ${percent(driftPpm / 1_000_000)}`;
@@ -29,18 +29,18 @@ export const leaseChecks: CheckWordings<keyof LeaseChecks> = {
     section,
     fact: ({ ageUs, durationUs, driftPpm }) =>
       `That round began ${durationOf(ageUs)} ago, and asked for a lease of ${durationOf(durationUs)}${nameDrift(driftPpm)}`,
-    so: ({ result }) => `. That leaves ${result > 0 ? durationOf(result) : 'nothing'}`,
+    consequence: ({ result }) => `. That leaves ${result > 0 ? durationOf(result) : 'nothing'}`,
     mark: noted,
-    act: (result) => (result > 0 ? `use the lease for ${nameExactly(result)}` : 'use no lease'),
+    action: (result) => (result > 0 ? `use the lease for ${nameExactly(result)}` : 'use no lease'),
   },
   'lease-promise': {
     // In the thesis, followers promise nothing: the leader relies on their election timers.
     section: variant,
     fact: ({ durationUs, driftPpm, isRestart }) =>
       `${isRestart ? 'Before this start it may have promised' : 'The leader asks for'} a lease of ${durationOf(durationUs)}${nameDrift(driftPpm)}`,
-    so: ({ result }) => `. It respects that lease for ${durationOf(result)}`,
+    consequence: ({ result }) => `. It respects that lease for ${durationOf(result)}`,
     mark: noted,
-    act: (result) => (result > 0 ? `respect that lease for ${nameExactly(result)}` : 'forget that promise'),
+    action: (result) => (result > 0 ? `respect that lease for ${nameExactly(result)}` : 'forget that promise'),
   },
   'earlier-lease': {
     section: variant,
@@ -48,7 +48,7 @@ export const leaseChecks: CheckWordings<keyof LeaseChecks> = {
       remainingUs > 0
         ? `An earlier leader may hold a lease for another ${durationOf(remainingUs)}`
         : 'Its wait for the lease of an earlier leader is over',
-    act: (result) => (result ? 'ignore that lease' : 'wait until that lease ends'),
+    action: (result) => (result ? 'ignore that lease' : 'wait until that lease ends'),
   },
   'lease-renewed': { section: variant, fact: () => 'No majority has renewed its lease in time' },
 };

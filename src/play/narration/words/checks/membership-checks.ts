@@ -2,7 +2,7 @@ import { capitalize, pluralize } from '../../../../core/base/text.ts';
 import type { MembershipChecks, TransferChecks } from '../../../../core/raft/check.ts';
 import { describeMembershipRefusal } from '../../../../core/timeline/describe/describe-membership.ts';
 import { nameNodes, verbFor } from '../../names/node-names.ts';
-import { type CheckWordings, noted, OURS } from './check-wording.ts';
+import { type CheckWordings, noted, OWN_RULE } from './check-wording.ts';
 
 export const membershipChecks: CheckWordings<keyof MembershipChecks> = {
   'next-change': {
@@ -14,18 +14,18 @@ export const membershipChecks: CheckWordings<keyof MembershipChecks> = {
     mark: noted,
   },
   'valid-change': {
-    section: ({ result }) => (result === 'in-joint' || result === 'not-in-joint' ? '§6' : OURS),
+    section: ({ result }) => (result === 'in-joint' || result === 'not-in-joint' ? '§6' : OWN_RULE),
     fact: ({ change, result }) => capitalize(describeMembershipRefusal({ change, reason: result }, 'it')),
   },
   'needs-joint': {
     section: ({ changed, isAsked }) => (changed > 1 || isAsked ? '§6' : 'thesis §4.1'),
     fact: ({ changed }) => `The change adds or removes ${pluralize(changed, 'voter')}`,
-    so: ({ changed, result }) => {
+    consequence: ({ changed, result }) => {
       if (!result) return ', so each old majority overlaps each new one';
       return changed > 1 ? ', so it goes through a joint configuration' : ', and asks for a joint configuration';
     },
     mark: noted,
-    act: (result) => (result ? 'use a joint configuration' : 'switch to the new voters at once'),
+    action: (result) => (result ? 'use a joint configuration' : 'switch to the new voters at once'),
   },
   'change-committed': {
     section: 'thesis §4.1',
@@ -36,13 +36,13 @@ export const membershipChecks: CheckWordings<keyof MembershipChecks> = {
         ? `Its latest configuration, in entry ${index}, is not committed yet`
         : 'Its latest configuration is committed';
     },
-    act: (result) => (result ? 'start the next change' : 'wait until that one is committed'),
+    action: (result) => (result ? 'start the next change' : 'wait until that one is committed'),
   },
   'term-committed': {
     section: 'thesis errata',
     fact: ({ commitTerm, term }) =>
       `It has committed ${commitTerm === term ? 'an' : 'no'} entry of its own term ${term}`,
-    act: (result) => (result ? 'change the members anyway' : 'wait for such an entry'),
+    action: (result) => (result ? 'change the members anyway' : 'wait for such an entry'),
   },
   'caught-up': {
     section: 'thesis §4.2.1',
@@ -56,7 +56,7 @@ export const membershipChecks: CheckWordings<keyof MembershipChecks> = {
     },
   },
   'majority-answers': {
-    section: OURS,
+    section: OWN_RULE,
     fact: ({ silent, result }) => {
       const unheard = `${nameNodes(silent, 5)} ${verbFor(silent, 'has', 'have')} not confirmed anything recently`;
       if (silent.length === 0) return 'It can expect an answer from each voter of the next configuration';
@@ -67,24 +67,24 @@ export const membershipChecks: CheckWordings<keyof MembershipChecks> = {
     section: 'thesis §4.2.2',
     fact: ({ index, commitIndex }) =>
       `The configuration in entry ${index} gives it no vote, and is ${index > commitIndex ? 'not committed yet' : 'committed'}`,
-    so: ({ result }) => (result ? undefined : ', so it still leads'),
+    consequence: ({ result }) => (result ? undefined : ', so it still leads'),
     mark: noted,
-    act: (result) => (result ? 'step down now' : 'lead until that entry is committed'),
+    action: (result) => (result ? 'step down now' : 'lead until that entry is committed'),
   },
   removal: {
-    section: OURS,
+    section: OWN_RULE,
     fact: ({ from, index }) => `${from} reports a committed configuration without this node, as of entry ${index}`,
   },
-  member: { section: OURS, fact: ({ from }) => `${from} is not among the members that it knows` },
+  member: { section: OWN_RULE, fact: ({ from }) => `${from} is not among the members that it knows` },
   'member-disk': {
     section: 'thesis §3.8',
     fact: ({ from }) => `${from} does not have the disk that the configuration names`,
-    act: (result, { from }) => (result ? `trust ${from} as if it still had its old disk` : 'ignore the message'),
+    action: (result, { from }) => (result ? `trust ${from} as if it still had its old disk` : 'ignore the message'),
   },
   'own-disk': {
-    section: OURS,
+    section: OWN_RULE,
     fact: ({ from }) => `${from} sent the message to another disk of this node`,
-    act: (result) => (result ? 'take the message as its own' : 'ignore the message'),
+    action: (result) => (result ? 'take the message as its own' : 'ignore the message'),
   },
 };
 
@@ -103,7 +103,7 @@ export const transferChecks: CheckWordings<keyof TransferChecks> = {
     section,
     fact: ({ to, matchIndex, lastIndex, result }) =>
       `matchIndex[${to}] is ${matchIndex}, ${result ? 'and' : 'but'} the leader’s log ends at entry ${lastIndex}`,
-    so: ({ to, result }) => `, so ${to} ${result ? 'has all entries' : 'must confirm the rest first'}`,
+    consequence: ({ to, result }) => `, so ${to} ${result ? 'has all entries' : 'must confirm the rest first'}`,
   },
   'take-over': { section, fact: ({ from }) => `${from} asks it to take over, without waiting for its election timer` },
   'transfer-deadline': { section, fact: ({ to }) => `${to} has not taken over within an election timeout` },

@@ -1,14 +1,7 @@
 import type { ReadChecks } from '../../../../core/raft/check.ts';
 import { nameNodes } from '../../names/node-names.ts';
-import {
-  type CheckWordings,
-  failedIf,
-  nameCountedLearners,
-  nameCounts,
-  nameMajority,
-  OURS,
-  sectionOfCount,
-} from './check-wording.ts';
+import { type CheckWordings, failedIf, OWN_RULE } from './check-wording.ts';
+import { nameCountedLearners, nameCounts, nameMajority, sectionOfCount } from './count-words.ts';
 
 const section = 'thesis §6.4';
 
@@ -26,10 +19,10 @@ export const readChecks: CheckWordings<keyof ReadChecks> = {
     section: 'thesis §6.4',
     fact: ({ committed, term }) =>
       `It has committed ${committed.term === term ? `entry ${committed.index}` : 'no entry'} of its own term ${term}`,
-    act: (result) => (result ? 'trust its commitIndex' : 'wait for such an entry'),
+    action: (result) => (result ? 'trust its commitIndex' : 'wait for such an entry'),
   },
   'next-round': {
-    section: ({ result }) => (result ? section : OURS),
+    section: ({ result }) => (result ? section : OWN_RULE),
     fact: ({ open, result }) =>
       result
         ? 'A newer leader may exist, so a new read needs a new round of heartbeats'
@@ -53,8 +46,8 @@ export const readChecks: CheckWordings<keyof ReadChecks> = {
       const { round, voters, learners, tallies } = count;
       return `${learners.length > 0 ? 'A learner does not count. ' : nameCountedLearners(count)}It counts ${voters.length === 0 ? 'no voter' : nameNodes(voters, 5)} for round ${round}: ${nameCounts(tallies)}`;
     },
-    so: nameMajority,
-    act: (result) => (result ? 'take that for a majority' : 'wait for a majority of the voters'),
+    consequence: nameMajority,
+    action: (result) => (result ? 'take that for a majority' : 'wait for a majority of the voters'),
   },
   'read-round': {
     section,
@@ -62,9 +55,9 @@ export const readChecks: CheckWordings<keyof ReadChecks> = {
       round === 0 || round > confirmedRound
         ? `A read needs a later round than round ${confirmedRound}`
         : `A read arrived before round ${round} began`,
-    so: ({ result }) => (result ? ', so no newer leader existed at its arrival' : ', and still waits'),
+    consequence: ({ result }) => (result ? ', so no newer leader existed at its arrival' : ', and still waits'),
     mark: ({ result }) => (result ? 'passed' : 'noted'),
-    act: (result) => (result ? 'confirm that read now' : 'wait for that round'),
+    action: (result) => (result ? 'confirm that read now' : 'wait for that round'),
   },
   'awaited-read-index': {
     section,
@@ -80,6 +73,6 @@ export const readChecks: CheckWordings<keyof ReadChecks> = {
     section,
     fact: ({ index, lastApplied }) =>
       `The read index is ${index}, ${index <= lastApplied ? 'and' : 'but'} it has applied ${lastApplied === 0 ? 'nothing' : `up to entry ${lastApplied}`}`,
-    act: (result) => (result ? 'answer at once' : 'wait until it has applied that entry'),
+    action: (result) => (result ? 'answer at once' : 'wait until it has applied that entry'),
   },
 };

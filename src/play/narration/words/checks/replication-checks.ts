@@ -2,16 +2,8 @@ import { capitalize } from '../../../../core/base/text.ts';
 import type { ReplicationChecks } from '../../../../core/raft/check.ts';
 import { entryRange } from '../../../../core/timeline/describe/words.ts';
 import { nameNodes, verbFor } from '../../names/node-names.ts';
-import {
-  type CheckWordings,
-  failedIf,
-  nameCountedLearners,
-  nameCounts,
-  nameMajority,
-  noted,
-  OURS,
-  sectionOfCount,
-} from './check-wording.ts';
+import { type CheckWordings, failedIf, noted, OWN_RULE } from './check-wording.ts';
+import { nameCountedLearners, nameCounts, nameMajority, sectionOfCount } from './count-words.ts';
 
 export const replicationChecks: CheckWordings<keyof ReplicationChecks> = {
   leads: {
@@ -33,7 +25,7 @@ export const replicationChecks: CheckWordings<keyof ReplicationChecks> = {
       return `${Its} entry ${prev.index} is of term ${ownTerm}, ${theirs}`;
     },
     mark: ({ result }) => failedIf(result === 'log-conflict' || result === 'log-too-short'),
-    act: (result) => `${result === 'log-matches' ? 'accept' : 'refuse'} the append`,
+    action: (result) => `${result === 'log-matches' ? 'accept' : 'refuse'} the append`,
   },
   entries: {
     section: '§5.3',
@@ -46,12 +38,12 @@ export const replicationChecks: CheckWordings<keyof ReplicationChecks> = {
       const known = next.index > first ? `${It} already ${has} ${entryRange(first, next.index - 1)}. ` : '';
       return `${known}${capitalize(entryRange(next.index, last))} ${next.index === last ? 'is' : 'are'} new`;
     },
-    so: ({ result }, { its }) => {
+    consequence: ({ result }, { its }) => {
       if (result === 'conflict') return ': a conflict';
       return result === 'known' ? `, so ${its} log stays as it is` : undefined;
     },
     mark: ({ result }) => (result === 'known' ? 'noted' : failedIf(result === 'conflict')),
-    act: (result) => (result === 'conflict' ? 'delete its log from there' : 'keep the entries that match'),
+    action: (result) => (result === 'conflict' ? 'delete its log from there' : 'keep the entries that match'),
   },
   'leader-commit': {
     section: 'Figure 2',
@@ -64,7 +56,7 @@ export const replicationChecks: CheckWordings<keyof ReplicationChecks> = {
       return `leaderCommit ${leaderCommit} is above ${its} commitIndex ${commitIndex}${confirmed < leaderCommit ? `, but the message confirms ${limit}` : ''}`;
     },
     mark: ({ result, commitIndex }) => (result > commitIndex ? 'passed' : 'noted'),
-    act: (result, { commitIndex }) => (result > commitIndex ? `commit up to entry ${result}` : 'commit nothing'),
+    action: (result, { commitIndex }) => (result > commitIndex ? `commit up to entry ${result}` : 'commit nothing'),
   },
   'match-index': {
     section: 'Figure 2',
@@ -78,7 +70,7 @@ export const replicationChecks: CheckWordings<keyof ReplicationChecks> = {
     mark: ({ result }) => (result === 'same' ? 'noted' : failedIf(result === 'lower')),
   },
   refusal: {
-    section: ({ result }) => (result ? '§5.3' : OURS),
+    section: ({ result }) => (result ? '§5.3' : OWN_RULE),
     fact: ({ peer, prevLogIndex, nextIndex, matchIndex, state, result }, { It, s }) => {
       const refused = `${peer} has refused an append with prevLogIndex ${prevLogIndex}`;
       if (result) return refused;
@@ -93,7 +85,7 @@ export const replicationChecks: CheckWordings<keyof ReplicationChecks> = {
     mark: ({ result }) => (result ? 'noted' : 'failed'),
   },
   'old-request': {
-    section: OURS,
+    section: OWN_RULE,
     fact: ({ peer, term }) =>
       `${peer} has refused a request from before term ${term}, so its reply says nothing about its log, and confirms no read`,
   },
@@ -112,8 +104,8 @@ export const replicationChecks: CheckWordings<keyof ReplicationChecks> = {
           : `By matchIndex, ${it} know${s} of entry ${index}${voters.length > 0 ? ' only' : ''}`;
       return `${own}${learners.length > 0 ? uncounted : nameCountedLearners(values)}${count} on ${holders}: ${nameCounts(tallies)}`;
     },
-    so: nameMajority,
-    act: (result) => (result ? 'take that for a majority' : 'wait until a majority of the voters have it on disk'),
+    consequence: nameMajority,
+    action: (result) => (result ? 'take that for a majority' : 'wait until a majority of the voters have it on disk'),
   },
   'own-term': {
     section: '§5.4.2',
@@ -121,7 +113,7 @@ export const replicationChecks: CheckWordings<keyof ReplicationChecks> = {
       if (entry.term === 0) return `${Its} log has no entry ${entry.index}`;
       return `Entry ${entry.index} is of ${entry.term === term ? '' : `term ${entry.term}, not of `}${its} own term ${term}`;
     },
-    act: (result) => (result ? 'commit the entry' : 'wait for an entry of its own term'),
+    action: (result) => (result ? 'commit the entry' : 'wait for an entry of its own term'),
   },
   'commit-at-start': {
     section: 'Figure 2',
@@ -129,8 +121,8 @@ export const replicationChecks: CheckWordings<keyof ReplicationChecks> = {
       const log = lastIndex === 0 ? 'Its log is empty' : `Its log ends at entry ${lastIndex}`;
       return `${log}, and ${snapshotIndex === 0 ? 'it has no snapshot' : `its snapshot at entry ${snapshotIndex}`}`;
     },
-    so: ({ result }) => `. The disk holds no commitIndex, so that starts at ${result}`,
+    consequence: ({ result }) => `. The disk holds no commitIndex, so that starts at ${result}`,
     mark: noted,
-    act: (result) => `start with commitIndex ${result}`,
+    action: (result) => `start with commitIndex ${result}`,
   },
 };

@@ -1,20 +1,20 @@
 import { byteCount, countOf } from '../../../../core/base/text.ts';
 import type { SnapshotChecks } from '../../../../core/raft/check.ts';
-import { type CheckWordings, noted, OURS } from './check-wording.ts';
+import { type CheckWordings, noted, OWN_RULE } from './check-wording.ts';
 
 export const snapshotChecks: CheckWordings<keyof SnapshotChecks> = {
   'has-next-entry': {
     section: '§7',
     fact: ({ peer, nextIndex, baseIndex }) =>
       `nextIndex[${peer}] is ${nextIndex}, but it has discarded its log up to entry ${baseIndex}`,
-    so: () => ', so it sends its snapshot',
+    consequence: () => ', so it sends its snapshot',
     mark: noted,
   },
   'new-snapshot': {
-    section: OURS,
+    section: OWN_RULE,
     fact: ({ lastIndex, commitIndex }) =>
       `The snapshot ends at entry ${lastIndex}, ${lastIndex > commitIndex ? '' : 'not '}past its commitIndex ${commitIndex}`,
-    act: (result) => (result ? 'take the snapshot' : 'keep what it has'),
+    action: (result) => (result ? 'take the snapshot' : 'keep what it has'),
   },
   'next-chunk': {
     section: 'variant of Figure 13',
@@ -30,9 +30,9 @@ export const snapshotChecks: CheckWordings<keyof SnapshotChecks> = {
     section: 'Figure 13',
     fact: ({ last, ownTerm }) =>
       `Its log ${ownTerm === last.term ? 'has' : 'lacks'} the snapshot’s last entry (index ${last.index}, term ${last.term})`,
-    so: ({ result }) => (result ? ', so later entries stay' : ', so the snapshot replaces the whole log'),
+    consequence: ({ result }) => (result ? ', so later entries stay' : ', so the snapshot replaces the whole log'),
     mark: noted,
-    act: (result) => (result ? 'keep the later entries' : 'discard its whole log'),
+    action: (result) => (result ? 'keep the later entries' : 'discard its whole log'),
   },
   'own-snapshot': {
     section: '§7',
@@ -53,12 +53,12 @@ export const snapshotChecks: CheckWordings<keyof SnapshotChecks> = {
     section: '§7',
     fact: ({ snapshotIndex, keepEntries }) =>
       `The snapshot replaces the log up to entry ${snapshotIndex}${keepEntries > 0 ? `, of which up to ${countOf(keepEntries)} should stay for slow followers` : ''}`,
-    so: ({ snapshotIndex, keepEntries, lastApplied }) =>
+    consequence: ({ snapshotIndex, keepEntries, lastApplied }) =>
       lastApplied < snapshotIndex - keepEntries
         ? `. It has applied only up to entry ${lastApplied}, so later entries stay`
         : undefined,
     mark: noted,
-    act: (result, { lastApplied }) =>
+    action: (result, { lastApplied }) =>
       result > 0
         ? `discard its log up to entry ${result}${result > lastApplied ? ', which it has not applied' : ''}`
         : 'discard nothing',

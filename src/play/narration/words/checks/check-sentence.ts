@@ -1,7 +1,7 @@
 import type { Admission, CheckKind, Duty } from '../../../../core/raft/check.ts';
 import type { CheckOf } from '../../decisions/decision.ts';
 import type { Voice } from '../voice.ts';
-import { type CheckWording, type CheckWordings, failedIf, type Mark, OURS, VARIANT } from './check-wording.ts';
+import { type CheckWording, type CheckWordings, failedIf, type Mark, OWN_RULE, VARIANT_OF } from './check-wording.ts';
 import { electionChecks } from './election-checks.ts';
 import { leaseChecks } from './lease-checks.ts';
 import { membershipChecks, transferChecks } from './membership-checks.ts';
@@ -39,7 +39,7 @@ const duties: Readonly<Record<Duty, readonly [section: string, fact: string, wro
   ],
   'use-snapshot-members': ['§7', 'The snapshot has another configuration', 'ignore that configuration', 'use it'],
   'abandon-writes': [
-    OURS,
+    OWN_RULE,
     'It no longer leads, and writes wait here',
     'keep all of them waiting',
     'keep only the committed ones waiting',
@@ -47,19 +47,19 @@ const duties: Readonly<Record<Duty, readonly [section: string, fact: string, wro
 };
 
 const admissions: Readonly<Record<Admission, readonly [section: string, fact: string, mark: Mark]>> = {
-  repeat: [OURS, 'The same request already waits here for its answer', 'failed'],
-  busy: [OURS, 'Too much work waits here already', 'failed'],
-  full: [OURS, 'Its store has no space for this write', 'failed'],
+  repeat: [OWN_RULE, 'The same request already waits here for its answer', 'failed'],
+  busy: [OWN_RULE, 'Too much work waits here already', 'failed'],
+  full: [OWN_RULE, 'Its store has no space for this write', 'failed'],
   transferring: ['thesis §3.10', 'It is transferring its leadership', 'failed'],
-  impossible: [OURS, 'The message does not fit its own state', 'failed'],
-  'needless-session': [OURS, 'Sessions open by themselves in this cluster', 'failed'],
-  'late-timeout-now': [OURS, 'Its own timer has expired already, so the transfer may be over', 'failed'],
+  impossible: [OWN_RULE, 'The message does not fit its own state', 'failed'],
+  'needless-session': [OWN_RULE, 'Sessions open by themselves in this cluster', 'failed'],
+  'late-timeout-now': [OWN_RULE, 'Its own timer has expired already, so the transfer may be over', 'failed'],
   'snapshot-behind': [
-    OURS,
+    OWN_RULE,
     'Its snapshot lags far behind its log, so it takes the message as a heartbeat only',
     'failed',
   ],
-  'stale-read': [OURS, 'The client accepts a stale value, so the read needs no leader', 'noted'],
+  'stale-read': [OWN_RULE, 'The client accepts a stale value, so the read needs no leader', 'noted'],
   'store-behind': ['thesis §6.4.1', 'The client has already seen a later state than its store has', 'failed'],
   'forwarded-reply': ['thesis §6.2', 'This answers a request that was forwarded for a client', 'noted'],
 };
@@ -75,7 +75,7 @@ const wordings: CheckWordings<CheckKind> = {
   duty: {
     section: ({ duty }) => duties[duty][0],
     fact: ({ duty }) => duties[duty][1],
-    act: (result, { duty }) => duties[duty][result ? 3 : 2],
+    action: (result, { duty }) => duties[duty][result ? 3 : 2],
   },
   admission: {
     section: ({ result }) => admissions[result][0],
@@ -96,15 +96,15 @@ export function wordCheck<Kind extends CheckKind>(
   { kind, values, demanded }: CheckOf<Kind>,
   voice: Voice,
 ): CheckSentence {
-  const { section: source, fact, so, mark, act }: CheckWording<Kind> = wordings[kind];
+  const { section: source, fact, consequence, mark, action }: CheckWording<Kind> = wordings[kind];
   const section = typeof source === 'string' ? source : source(values);
   if (demanded === undefined) {
-    const text = `${fact(values, voice)}${so?.(values, voice) ?? ''}.`;
+    const text = `${fact(values, voice)}${consequence?.(values, voice) ?? ''}.`;
     return { mark: mark?.(values) ?? failedIf(values.result !== true), text, section, broken: undefined };
   }
-  const demander = section === OURS || section.startsWith(VARIANT) ? 'The intact rule' : 'Raft';
+  const demander = section === OWN_RULE || section.startsWith(VARIANT_OF) ? 'The intact rule' : 'Raft';
   const broken =
-    act &&
-    `The broken rule makes it ${act(values.result, values)}. ${demander} demands that it ${act(demanded, values)}.`;
+    action &&
+    `The broken rule makes it ${action(values.result, values)}. ${demander} demands that it ${action(demanded, values)}.`;
   return { mark: 'broken', text: `${fact(values, voice)}.`, section, broken };
 }
