@@ -2,9 +2,9 @@ import react from '@vitejs/plugin-react';
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { defineConfig } from 'vitest/config';
-import { findChromium } from './scripts/programs/chromium.mjs';
-import { makeTestHome } from './scripts/test/test-home.mjs';
-import { findTestRun, listTestFiles, partOf, tierOf } from './scripts/test/test-tiers.mjs';
+import { findChromium } from './scripts/programs/chromium.ts';
+import { makeTestHome } from './scripts/test/test-home.ts';
+import { findTestRun, listTestFiles, partOf, tierOf } from './scripts/test/test-tiers.ts';
 
 const { tiers, waitMs } = findTestRun(process.env['TEST_RUN']);
 const part = process.env['TEST_PART'];
@@ -35,8 +35,8 @@ const select = (name: Project): { name: Project; include: string[] } => ({
  * loads their code itself. The pattern matches paths below src. Those files must import no others of src, which would exist twice.
  */
 function loadInNode(pattern: string): { server: { deps: { external: RegExp[] } } } {
-  const folder = import.meta.dirname.replaceAll('\\', '/').replaceAll(/[$()*+.?[\]^{|}]/g, '\\$&');
-  const paths = [`src/${pattern}.*\\.ts$`, 'scripts/test/load-typescript'];
+  const folder = RegExp.escape(import.meta.dirname.replaceAll('\\', '/'));
+  const paths = [`src/${pattern}.*\\.ts$`, 'scripts/test/raw-imports'];
   return { server: { deps: { external: paths.map((path) => new RegExp(`^${folder}/${path}`, 'i')) } } };
 }
 

@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { findEtcd } from '../scripts/programs/etcd.mjs';
+import { findEtcd } from '../scripts/programs/etcd.ts';
 import { type BenchCluster, type Certificates, READY_MS, startWhitewater, stop, TOKEN } from './adapter-cluster.ts';
 import { compareRates, type Load, loadFromGo, type Servers, sumMetric } from './adapter-rates.ts';
 import { startWithTls, withCertificates } from './adapter-tls.ts';

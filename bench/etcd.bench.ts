@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ensureEtcd, findEtcd } from '../scripts/programs/etcd.mjs';
+import { ensureEtcd, findEtcd } from '../scripts/programs/etcd.ts';
 import type { ClusterStatus } from '../src/play/control/status-types.ts';
 import type { RemoteCluster } from '../src/play/control/remote/remote-cluster.ts';
 import { attachTo } from '../test/inspect/etcd/attach-to.ts';

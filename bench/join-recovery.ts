@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Browser } from 'playwright-core';
 import type { DrivenBrowser, Driver } from '../test/support/browsers/driver.ts';
-import { findFirefox } from '../scripts/programs/other-browsers.mjs';
+import { findFirefox } from '../scripts/programs/other-browsers.ts';
 import { launchFirefox } from '../test/support/browsers/firefox.ts';
 import type { Machines } from './join-machines.ts';
 import { launchChromium } from './page-site.ts';

@@ -1,6 +1,6 @@
 import { chromium, type Browser } from 'playwright-core';
 import { build, preview, type PreviewServer } from 'vite';
-import { findChromium } from '../scripts/programs/chromium.mjs';
+import { findChromium } from '../scripts/programs/chromium.ts';
 
 const args = ['--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking'];
 

@@ -4,16 +4,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { findKeptOptions } from './programs/kept-options.mjs';
 import { root } from './root.mjs';
-
-const kept = findKeptOptions(process.env);
-if (kept.length > 0) {
-  console.error(
-    `npm did not pass on ${kept.join(', ')}. Put "--" with its quotes before the first option: npm run ${process.argv[2]} "--" …`,
-  );
-  process.exit(2);
-}
 
 // If only npm gets a signal, it stops the shell that started this process. The process notices that by its new parent.
 const parent = process.ppid;
@@ -23,9 +14,18 @@ const watch = setInterval(() => {
   if (!process.emit('SIGHUP', 'SIGHUP')) process.exit(129);
 }, 250).unref();
 
+const { findKeptOptions } = await import('./programs/kept-options.ts');
+const kept = findKeptOptions(process.env);
+if (kept.length > 0) {
+  console.error(
+    `npm did not pass on ${kept.join(', ')}. Put "--" with its quotes before the first option: npm run ${process.argv[2]} "--" …`,
+  );
+  process.exit(2);
+}
+
 // The installer has its own process, because it exits at once on Ctrl-C, whereas the command must stop its nodes first.
 // It prints to standard error, which keeps the output of --json clean.
-const installer = spawn(process.execPath, [join(root, 'scripts/install/install-product.mjs'), process.argv[2] ?? ''], {
+const installer = spawn(process.execPath, [join(root, 'scripts/install/install-product.ts'), process.argv[2] ?? ''], {
   stdio: ['ignore', 2, 2],
 });
 await once(installer, 'close');

@@ -1,6 +1,6 @@
 import { configureGlobal } from 'fast-check';
 import { afterAll, vi } from 'vitest';
-import '../scripts/test/load-typescript.mjs';
+import '../scripts/test/raw-imports.ts';
 import { seedOr } from './support/scale.ts';
 
 // A property that fails prints its seed, which reproduces it.

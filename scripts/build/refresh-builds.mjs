@@ -1,17 +1,20 @@
 // Brings the builds of a checkout up to date before a command runs.
 // `bin/whitewater.mjs` imports this, so it must not import the set-up lock or `stop.mjs`: their handlers exit before a command has stopped its nodes.
+// It imports TypeScript only if a build is due, because stripping types would cost each command and each node 14 MB and 70 ms.
 import { existsSync } from 'node:fs';
 import { isWritable } from '../install/writable.mjs';
 import { root } from '../root.mjs';
+import { isBundleFresh } from './check-bundle.mjs';
 import { checkSite } from './check-site.mjs';
-import { buildBundle, isBundleFresh } from './node-bundle.mjs';
-import { findObstacle, findPathObstacle } from './obstacles.mjs';
 
 /** @typedef {Record<'bundle' | 'site', () => Promise<void>>} Builders */
 
 /** @type {Builders} */
 const inThisProcess = {
-  bundle: buildBundle,
+  async bundle() {
+    const { buildBundle } = await import('./node-bundle.ts');
+    await buildBundle();
+  },
   async site() {
     console.error('Building the site (vite build)');
     const { build } = await import('vite');
@@ -30,6 +33,7 @@ export async function refreshBuilds(command, build = inThisProcess) {
   const hasBundle = existsSync(`${root}dist-node/whitewater.mjs`);
   if (!existsSync(`${root}node_modules/vite`) || !isWritable()) {
     if (hasBundle) return undefined;
+    const { findPathObstacle } = await import('./obstacles.ts');
     return (
       findPathObstacle() ??
       `The command is not built yet: run npm install in ${root} first, as the owner of that folder.`
@@ -38,6 +42,7 @@ export async function refreshBuilds(command, build = inThisProcess) {
   const site = ['play', 'host', 'join'].includes(command ?? '') ? await checkSite() : 'fresh';
   const hasFreshBundle = await isBundleFresh();
   if (hasFreshBundle && site === 'fresh') return undefined;
+  const { findObstacle } = await import('./obstacles.ts');
   const obstacle = findObstacle();
   if (obstacle !== undefined) {
     if (site === 'missing' || !hasBundle) return obstacle;

@@ -1,7 +1,8 @@
 import '../node-version.mjs';
-import { runChecks } from './checks.mjs';
-import { ensureInstalled } from '../install/install.mjs';
-import { formatSum } from '../test/test-report.mjs';
+
+const { runChecks } = await import('./checks.ts');
+const { ensureInstalled } = await import('../install/install.ts');
+const { formatSum } = await import('../test/test-report.ts');
 
 await ensureInstalled();
 const counts = await runChecks();

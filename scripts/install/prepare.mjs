@@ -3,14 +3,16 @@
 //
 // It is the script `postprepare`, which npm runs only in a checkout, also in the one that it makes of a git address. With the name
 // `prepare`, npm would warn of an install script in the packed file, which does not contain this one.
+import '../node-version.mjs';
 import { existsSync } from 'node:fs';
 import { chmod, mkdir, rm, symlink } from 'node:fs/promises';
-import { buildBundle, isBundleFresh } from '../build/node-bundle.mjs';
-import { findObstacle } from '../build/obstacles.mjs';
+import { isBundleFresh } from '../build/check-bundle.mjs';
 import { root } from '../root.mjs';
 
 // Without the development packages nothing can be built. The command reports that when it is called.
 if (existsSync(`${root}node_modules/vite`)) {
+  const { buildBundle } = await import('../build/node-bundle.ts');
+  const { findObstacle } = await import('../build/obstacles.ts');
   const [hasBundle, hasSite] = [await isBundleFresh(), existsSync(`${root}dist/index.html`)];
   const obstacle = hasBundle && hasSite ? undefined : findObstacle();
   if (obstacle !== undefined) {

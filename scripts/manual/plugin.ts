@@ -2,7 +2,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { build, type Plugin } from 'vite';
 import { contentTypeOf, fileOf } from '../../src/adapter/server/api/site-files.ts';
-import { buildTarget } from '../browsers/oldest.mjs';
+import { buildTarget } from '../browsers/oldest.ts';
 import { styleSheets } from '../build/style-sheets.ts';
 import { root } from '../root.mjs';
 import { createManualFiles, type Files } from './files.ts';

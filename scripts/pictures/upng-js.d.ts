@@ -1,4 +1,4 @@
-// Types for the parts of upng-js that scripts/pictures/picture.mjs uses. The package has none.
+// Types for the parts of upng-js that scripts/pictures/picture.ts uses. The package has none.
 declare module 'upng-js' {
   interface Image {
     readonly width: number;

@@ -2,7 +2,7 @@ import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { isBundleFresh } from '../../scripts/build/node-bundle.mjs';
+import { isBundleFresh } from '../../scripts/build/check-bundle.mjs';
 import { stateFolder } from '../../src/adapter/server/system/local-tokens.ts';
 import { eventually } from '../support/eventually.ts';
 import { reservePorts } from '../support/free-ports.ts';

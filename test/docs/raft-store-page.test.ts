@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { format, resolveConfig } from 'prettier';
 import ts from 'typescript';
 import { expect, it } from 'vitest';
-import { libraryModules } from '../../scripts/build/library-modules.mjs';
+import { libraryModules } from '../../scripts/build/library-modules.ts';
 
 // Generates the reference of the library from the comments of its files. `npm run docs` updates the pages.
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { readAudit } from '../../scripts/check/advisories.mjs';
+import { readAudit } from '../../scripts/check/advisories.ts';
 
 describe('The report of npm audit', () => {
   it('names the packages of which an advisory is known', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { compareFigures, findCommit } from '../../scripts/bench/bench-against.mjs';
+import { compareFigures, findCommit } from '../../scripts/bench/bench-against.ts';
 
 const figure = (name: string, value: number, unit = 'us') => ({ bench: 'core', case: name, value, unit });
 

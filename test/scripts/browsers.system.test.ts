@@ -2,9 +2,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { OLDEST_IN_WORDS } from '../../scripts/browsers/oldest.mjs';
-import { findSourceGaps } from '../../scripts/browsers/sources.mjs';
-import { findStyleGaps, lowerStyle } from '../../scripts/browsers/styles.mjs';
+import { OLDEST_IN_WORDS } from '../../scripts/browsers/oldest.ts';
+import { findSourceGaps } from '../../scripts/browsers/sources.ts';
+import { findStyleGaps, lowerStyle } from '../../scripts/browsers/styles.ts';
 
 it('the check finds newer APIs by their types, and leaves our own names alone', () => {
   const lines = [

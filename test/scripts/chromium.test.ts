@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { chooseInstallCommand, listBrowserPaths } from '../../scripts/programs/chromium.mjs';
+import { chooseInstallCommand, listBrowserPaths } from '../../scripts/programs/chromium.ts';
 
 it('looks for Chrome and Edge among the applications of macOS, also those of the user', () => {
   expect(listBrowserPaths('darwin', { HOME: '/Users/ada' })).toEqual(

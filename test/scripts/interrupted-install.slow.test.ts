@@ -3,7 +3,7 @@ import { cp, mkdir, readdir, rm, utimes } from 'node:fs/promises';
 import { join, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { commandModules } from '../../scripts/install/product-packages.mjs';
+import { commandModules } from '../../scripts/install/product-packages.ts';
 import { root } from '../../scripts/root.mjs';
 import { isPosix, linkFolder } from '../support/platform.ts';
 import {
@@ -209,7 +209,7 @@ describe('without a network', () => {
 });
 
 describe.runIf(isPosix)('Ctrl-C prints no error', () => {
-  const INSTALLER = 'scripts/install/install-product.mjs';
+  const INSTALLER = 'scripts/install/install-product.ts';
   const wait = "fs.writeFileSync(process.env.STARTED, ''); setTimeout(() => undefined, 60_000);";
 
   async function interrupt(script: string, settings: NodeJS.ProcessEnv = {}): Promise<unknown> {

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build } from 'vite';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { findPictureUrl, linkPreview } from '../../scripts/build/link-preview.mjs';
+import { findPictureUrl, linkPreview } from '../../scripts/build/link-preview.ts';
 
 async function createFolder(): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'whitewater-preview-'));

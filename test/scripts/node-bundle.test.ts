@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { realpathSync } from 'node:fs';
 import { posix, win32 } from 'node:path';
 import { expect, it } from 'vitest';
-import { bundleFile, sourcesAmong } from '../../scripts/build/node-bundle.mjs';
+import { bundleFile, sourcesAmong } from '../../scripts/build/node-bundle.ts';
 
 it('the bundled decoder keeps the byte order mark of a long text, without the native module of msgpackr', async () => {
   const { code } = await bundleFile('src/adapter/server/peers/frame.ts');

@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { canLoad } from '../../scripts/install/can-load.mjs';
-import { commandModules, isTool } from '../../scripts/install/product-packages.mjs';
+import { canLoad } from '../../scripts/install/can-load.ts';
+import { commandModules, isTool } from '../../scripts/install/product-packages.ts';
 import { root } from '../../scripts/root.mjs';
 
 it('the site, the command and their builds import no package that the first npm start leaves out', () => {

@@ -63,12 +63,14 @@ const builtCommand = `import fs from 'node:fs';
 
 const bundleBuilder = `import fs from 'node:fs';
   const bundle = new URL('../../dist-node/whitewater.mjs', import.meta.url);
-  export const isBundleFresh = async () => fs.existsSync(bundle);
   export async function buildBundle() {
     ${pauseAt('bundle')}
     fs.mkdirSync(new URL('.', bundle), { recursive: true });
     fs.writeFileSync(bundle, ${JSON.stringify(builtCommand)});
   }`;
+
+const bundleCheck = `import fs from 'node:fs';
+  export const isBundleFresh = async () => fs.existsSync(new URL('../../dist-node/whitewater.mjs', import.meta.url));`;
 
 const npm = `if (process.argv[2] === 'ci') {
   fs.rmSync('node_modules', { recursive: true, force: true });
@@ -89,7 +91,8 @@ describe('the commands of a checkout', () => {
     settings = { ...(await replaceNpm(npm)), TMPDIR: temporary, CHROMIUM: process.execPath };
     await writeFiles({
       'scripts/test/fuzz.mjs': `import fs from 'node:fs'; ${pauseAt('test')}`,
-      'scripts/build/node-bundle.mjs': bundleBuilder,
+      'scripts/build/node-bundle.ts': bundleBuilder,
+      'scripts/build/check-bundle.mjs': bundleCheck,
     });
   });
 
@@ -211,7 +214,7 @@ describe('the commands of a checkout', () => {
     async (steps) => {
       await installBundler('', bundler);
       await allow(...steps.split(' ').slice(0, -1));
-      const installer = await start(['host'], settings, 'scripts/install/install-product.mjs');
+      const installer = await start(['host'], settings, 'scripts/install/install-product.ts');
       await expect.poll(readSteps).toBe(steps);
       await installer.stop();
       expect(await installer.ended).toEqual({ code: 130, output: steps === 'bundle' ? '' : building });
@@ -234,7 +237,7 @@ describe('the commands of a checkout', () => {
 
   it('a test that needs the site waits only if it is not fresh, and then looks again', async () => {
     await writeFiles({
-      'site.mjs': "import { ensureSite } from './scripts/test/run-tests.mjs'; console.log(await ensureSite());",
+      'site.mjs': "import { ensureSite } from './scripts/test/run-tests.ts'; console.log(await ensureSite());",
     });
     const nothing = '{ passed: 0, failed: 0 }\n';
     await installBundler('', bundler);
@@ -256,7 +259,7 @@ describe('the commands of a checkout', () => {
     expect(server.output()).toBe(waiting + installing + building + runsAt(server.port));
   });
 
-  it.runIf(isPosix).each([START, TEST, 'scripts/install/install-product.mjs'])(
+  it.runIf(isPosix).each([START, TEST, 'scripts/install/install-product.ts'])(
     'Ctrl-C ends the waiting %s without an error, and the holder keeps the lock',
     async (script) => {
       const server = await runUntil(START, 'install');
@@ -317,7 +320,7 @@ describe('the lock', () => {
   beforeEach(() =>
     writeFiles({
       'hold.mjs': `import { once } from 'node:events';
-        import { runWithSetUpLock } from './scripts/install/set-up-lock.mjs';
+        import { runWithSetUpLock } from './scripts/install/set-up-lock.ts';
         await runWithSetUpLock(() => (console.log('holds'), once(process.stdin.resume(), 'end')));`,
     }),
   );
@@ -379,7 +382,7 @@ describe('the lock', () => {
 
   it('keeps no holder alive, although another command waits', async () => {
     await writeFiles({
-      'forget.mjs': `import { runWithSetUpLock } from './scripts/install/set-up-lock.mjs';
+      'forget.mjs': `import { runWithSetUpLock } from './scripts/install/set-up-lock.ts';
         void runWithSetUpLock(() => new Promise(() => (console.log('holds'), process.stdin.resume())));`,
     });
     const holder = await start([], { TMPDIR: temporary }, 'forget.mjs');
@@ -402,8 +405,8 @@ describe('the lock', () => {
 
     it('ends the wait of a command that finishes its work before it exits, as a benchmark does', async () => {
       await writeFiles({
-        'bench.mjs': `import { runWithSetUpLock } from './scripts/install/set-up-lock.mjs';
-          import { onStop } from './scripts/programs/stop.mjs';
+        'bench.mjs': `import { runWithSetUpLock } from './scripts/install/set-up-lock.ts';
+          import { onStop } from './scripts/programs/stop.ts';
           const ended = runWithSetUpLock(() => console.log('holds')).catch(() => console.log('stopped'));
           onStop(() => ended);`,
       });

@@ -28,7 +28,7 @@ export function provideCheckout(): void {
   beforeEach(async (test) => {
     // This runs after the commands of the test have ended.
     test.onTestFinished(() => rm(folder, { recursive: true, maxRetries: 5 }));
-    for (const path of ['bin', 'scripts', 'src/cli/page/serve-localhost.mjs']) {
+    for (const path of ['bin', 'scripts', 'src/cli/page/serve-localhost.ts']) {
       await cp(join(root, path), join(checkout, path), { recursive: true });
     }
     await writeFiles({ 'package.json': JSON.stringify(manifest), 'package-lock.json': lock });

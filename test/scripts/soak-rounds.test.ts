@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { runRounds } from '../../scripts/test/soak-rounds.mjs';
+import { runRounds } from '../../scripts/test/soak-rounds.ts';
 
 /** Each of three jobs takes 1,000 ms at the scale 1. */
 function runFor(budgetMs: number) {

@@ -117,14 +117,28 @@ describe('a due build that cannot work', () => {
 
   it.each([
     ['scripts/start.mjs', 1],
+    ['scripts/machine.mjs', 1],
+    ['scripts/bench/bench.mjs', 1],
+    ['scripts/check/check.mjs', 1],
+    ['scripts/install/prepare.mjs', 1],
+    ['scripts/pictures/picture.mjs', 1],
+    ['scripts/test/fuzz.mjs', 1],
+    ['scripts/test/soak.mjs', 1],
+    ['scripts/test/test.mjs', 1],
     ['bin/whitewater.mjs', 2],
   ])('names the version that it needs in %s if Node.js is older', async (script, code) => {
-    for (const version of ['24.9.0', '26.5.1']) {
+    for (const version of ['20.20.2', '26.5.1']) {
       await writeFiles({ 'version.mjs': `Object.defineProperty(process.versions, 'node', { value: '${version}' });` });
-      const env = { NODE_OPTIONS: `--import=${pathToFileURL(join(checkout, 'version.mjs')).href}` };
+      const env = { NODE_OPTIONS: `--no-strip-types --import=${pathToFileURL(join(checkout, 'version.mjs')).href}` };
       const output = `Whitewater needs Node.js 26.6 or newer; this is ${version}.\n`;
       expect(await (await start([], env, script)).ended).toEqual({ code, output });
     }
+  });
+
+  it('says so if Node.js runs no TypeScript', async () => {
+    const output =
+      'Whitewater needs a Node.js that runs TypeScript; this one is built without that, or has it turned off.\n';
+    expect(await (await start([], { NODE_OPTIONS: '--no-strip-types' })).ended).toEqual({ code: 1, output });
   });
 
   it('leaves the earlier site served in a path with #', async () => {

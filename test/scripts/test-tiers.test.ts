@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { countTests, formatSum } from '../../scripts/test/test-report.mjs';
-import { findTestRun, listTestFiles, partOf, tierOf } from '../../scripts/test/test-tiers.mjs';
+import { countTests, formatSum } from '../../scripts/test/test-report.ts';
+import { findTestRun, listTestFiles, partOf, tierOf } from '../../scripts/test/test-tiers.ts';
 
 const files = listTestFiles();
 

@@ -24,7 +24,7 @@ export { RaftClient, type RaftClientOptions } from './library/raft-client.ts';
 export { RaftStoreError, type RaftStoreErrorCode, type RaftStoreOutcome } from './library/store-error.ts';
 export type { ReadMode } from './library/store-methods.ts';
 
-// Programs import this file. Public signatures may use only the types of the files in scripts/build/library-modules.mjs.
+// Programs import this file. Public signatures may use only the types of the files in scripts/build/library-modules.ts.
 
 /** Options of {@link RaftStore.start}. Times are in milliseconds. */
 export interface RaftStoreOptions {

@@ -15,7 +15,7 @@ import { onStopSignal } from '../terminal/signals.ts';
 import { manualHelp } from '../help/manual-help.ts';
 import { helpText } from '../help/help-text.ts';
 import { createFileListener } from '../../adapter/server/api/file-server.ts';
-import { serveLocalhost } from '../page/serve-localhost.mjs';
+import { serveLocalhost } from '../page/serve-localhost.ts';
 import { quoteWord } from '../terminal/shell-words.ts';
 
 const help = `

@@ -6,7 +6,7 @@ import { builtProgram, type CommandResult, RunningCommand } from '../../cli/run-
 import { eventually } from '../../support/eventually.ts';
 import { reservePorts } from '../../support/free-ports.ts';
 import { runClient } from '../../cli/run-in-process.ts';
-import { ensureSite } from '../../../scripts/test/run-tests.mjs';
+import { ensureSite } from '../../../scripts/test/run-tests.ts';
 
 /** On loopback these commands need no process of their own. */
 const CLIENT_COMMANDS = new Set(['put', 'get', 'status', 'member', 'transfer']);

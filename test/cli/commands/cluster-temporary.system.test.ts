@@ -2,7 +2,7 @@ import { cp, mkdir, mkdtemp, readdir, readFile, rm, truncate, writeFile } from '
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { findEtcd } from '../../../scripts/programs/etcd.mjs';
+import { findEtcd } from '../../../scripts/programs/etcd.ts';
 import { EtcdClient } from '../../../src/inspect/etcd/etcd-client.ts';
 import { recordsOf } from '../../../src/inspect/systems/etcd/wal.ts';
 import { eventually } from '../../support/eventually.ts';

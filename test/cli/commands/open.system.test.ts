@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { findOnPath } from '../../../scripts/programs/find-program.mjs';
+import { findOnPath } from '../../../scripts/programs/find-program.ts';
 import { eventually } from '../../support/eventually.ts';
 import { program, RunningCommand, runWhitewater } from '../run-whitewater.ts';
 import { quoteForSh, STOPPED_CODE } from '../../support/platform.ts';

@@ -4,7 +4,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { findOnPath } from '../../../scripts/programs/find-program.mjs';
+import { findOnPath } from '../../../scripts/programs/find-program.ts';
 import { SERVED_PAGE_MARK } from '../../../src/adapter/protocol/served-page-mark.ts';
 import { reservePorts } from '../../support/free-ports.ts';
 import { holdPort, localAddresses, localHosts } from '../../support/localhost.ts';

@@ -1,6 +1,6 @@
 import { Server } from 'node:net';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { serveLocalhost } from '../../../src/cli/page/serve-localhost.mjs';
+import { serveLocalhost } from '../../../src/cli/page/serve-localhost.ts';
 import { reservePorts } from '../../support/free-ports.ts';
 import { holdPort, localAddresses, localHosts } from '../../support/localhost.ts';
 

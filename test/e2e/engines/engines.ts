@@ -1,6 +1,6 @@
 // The tests of this folder run in all three engines. To run them in one: npx vitest run test/e2e/engines -t WebKit
 import { describe, inject, onTestFinished } from 'vitest';
-import { findFirefox, hasWebKit } from '../../../scripts/programs/other-browsers.mjs';
+import { findFirefox, hasWebKit } from '../../../scripts/programs/other-browsers.ts';
 import { launchChromium } from '../../support/browsers/chromium.ts';
 import type { DrivenBrowser, Viewport } from '../../support/browsers/driver.ts';
 import { launchFirefox } from '../../support/browsers/firefox.ts';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
-import { findEtcd } from '../../../scripts/programs/etcd.mjs';
+import { findEtcd } from '../../../scripts/programs/etcd.ts';
 import { startCluster } from '../../cli/run-whitewater.ts';
 import { scaled } from '../../support/scale.ts';
 import { openCalmPage, waitForStatus } from '../real-clusters/calm-page.ts';

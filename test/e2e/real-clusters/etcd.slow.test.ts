@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { findEtcd } from '../../../scripts/programs/etcd.mjs';
+import { findEtcd } from '../../../scripts/programs/etcd.ts';
 import { describeLeaderChange } from '../../../src/core/timeline/describe/describe.ts';
 import { startCluster } from '../../cli/run-whitewater.ts';
 import { getEvents, runCommand, waitForScripting, waitForAllParts } from '../support/playground.ts';

@@ -1,6 +1,6 @@
 import { chromium } from 'playwright-core';
 import { expect, inject, it, onTestFinished } from 'vitest';
-import { findChromium } from '../../../scripts/programs/chromium.mjs';
+import { findChromium } from '../../../scripts/programs/chromium.ts';
 import { startCluster } from '../../cli/run-whitewater.ts';
 import { reservePorts } from '../../support/free-ports.ts';
 import { browserArgs } from '../support/browser.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { TOO_OLD } from '../../../scripts/browsers/notice.mjs';
+import { TOO_OLD } from '../../../scripts/browsers/notice.ts';
 import { openPage } from '../support/browser.ts';
 
 it.each([

@@ -1,6 +1,6 @@
 import { type Browser, type BrowserContext, chromium, type Page } from 'playwright-core';
 import { inject } from 'vitest';
-import { findChromium, NO_BROWSER } from '../../../scripts/programs/chromium.mjs';
+import { findChromium, NO_BROWSER } from '../../../scripts/programs/chromium.ts';
 import { WAIT_MS } from '../../support/eventually.ts';
 import { startTranslator } from './translator.ts';
 

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { vi } from 'vitest';
-import { findChromium } from '../../../scripts/programs/chromium.mjs';
+import { findChromium } from '../../../scripts/programs/chromium.ts';
 import { quoteForSh } from '../../support/platform.ts';
 
 /** Starts the next browser behind a command, such as `ip netns exec`, with a script in that folder. `vi.unstubAllEnvs` ends it. */

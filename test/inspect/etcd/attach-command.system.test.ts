@@ -3,7 +3,7 @@ import { appendFile, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { findEtcd } from '../../../scripts/programs/etcd.mjs';
+import { findEtcd } from '../../../scripts/programs/etcd.ts';
 import { EtcdClient } from '../../../src/inspect/etcd/etcd-client.ts';
 import { WatchedEtcdCluster } from '../../../src/inspect/etcd/watched-cluster.ts';
 import { reservePorts } from '../../support/free-ports.ts';

@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { findEtcd } from '../../../scripts/programs/etcd.mjs';
+import { findEtcd } from '../../../scripts/programs/etcd.ts';
 import { EtcdClient } from '../../../src/inspect/etcd/etcd-client.ts';
 import { EtcdLogin } from '../../../src/inspect/etcd/etcd-login.ts';
 import { LocalEtcdCluster } from '../../../src/inspect/etcd/local-cluster.ts';

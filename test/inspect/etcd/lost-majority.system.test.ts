@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { expect, it, onTestFinished } from 'vitest';
-import { findEtcd } from '../../../scripts/programs/etcd.mjs';
+import { findEtcd } from '../../../scripts/programs/etcd.ts';
 import { answerOf } from '../../../src/inspect/report/describe-diagnosis.ts';
 import { memoryFile } from '../../../src/inspect/model/evidence.ts';
 import { readEvidence } from '../../../src/inspect/report/report.ts';

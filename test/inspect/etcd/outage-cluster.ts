@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, vi } from 'vitest';
-import { findEtcd } from '../../../scripts/programs/etcd.mjs';
+import { findEtcd } from '../../../scripts/programs/etcd.ts';
 import { eventually, WAIT_MS } from '../../support/eventually.ts';
 import { reservePorts } from '../../support/free-ports.ts';
 

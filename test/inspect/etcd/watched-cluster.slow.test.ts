@@ -6,7 +6,7 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { findEtcd } from '../../../scripts/programs/etcd.mjs';
+import { findEtcd } from '../../../scripts/programs/etcd.ts';
 import { EtcdClient } from '../../../src/inspect/etcd/etcd-client.ts';
 import { EtcdLogin, type EtcdUser } from '../../../src/inspect/etcd/etcd-login.ts';
 import { retryWhileEarly } from '../../../src/inspect/etcd/member-actions.ts';

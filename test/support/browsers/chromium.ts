@@ -1,5 +1,5 @@
 import { chromium, type Page } from 'playwright-core';
-import { findChromium } from '../../../scripts/programs/chromium.mjs';
+import { findChromium } from '../../../scripts/programs/chromium.ts';
 import { asJson, COMMAND_MS, type DrivenBrowser, ENTER, type InputAction, limitTime } from './driver.ts';
 
 /** Drives Chromium without a window, by Playwright. */

@@ -2,7 +2,7 @@ import { on, once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { WebSocket } from 'ws';
-import { findFirefox } from '../../../scripts/programs/other-browsers.mjs';
+import { findFirefox } from '../../../scripts/programs/other-browsers.ts';
 import { createHome, startBrowser } from './browser-process.ts';
 import { asJson, type DrivenBrowser, type Driver, limitTime, type Viewport } from './driver.ts';
 

@@ -5,7 +5,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { findEtcd } from '../../../../scripts/programs/etcd.mjs';
+import { findEtcd } from '../../../../scripts/programs/etcd.ts';
 import { ApiServer } from '../../../../src/adapter/server/api/api-server.ts';
 import { createAuthority } from '../../../../src/adapter/server/config/authority.ts';
 import { RaftStore, type RaftStoreOptions } from '../../../../src/adapter/server/raft-store.ts';

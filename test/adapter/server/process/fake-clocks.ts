@@ -1,7 +1,7 @@
 import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { findFaketime } from '../../../../scripts/programs/faketime.mjs';
+import { findFaketime } from '../../../../scripts/programs/faketime.ts';
 import type { NodeId } from '../../../../src/core/raft/types.ts';
 
 /** The clocks that are faked: only the wall clock, or the monotonic clock too. */

@@ -2,7 +2,7 @@ import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { lastModifiedMs } from '../../../../scripts/build/last-modified.mjs';
-import { bundleFile, sourcesAmong } from '../../../../scripts/build/node-bundle.mjs';
+import { bundleFile, sourcesAmong } from '../../../../scripts/build/node-bundle.ts';
 
 const root = fileURLToPath(new URL('../../../../', import.meta.url));
 /** Near node_modules, so that packages that are not bundled are found. */

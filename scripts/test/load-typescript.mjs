@@ -1,5 +1,0 @@
-// Lets this process import TypeScript. vitest.config.ts says why.
-import { registerHooks } from 'node:module';
-import { load } from './typescript-hooks.mjs';
-
-registerHooks({ load });
