@@ -11,7 +11,7 @@ export async function buildDeclarations(): Promise<Record<string, string>> {
   const parts = await Promise.all(Object.values(libraryModules).map(declarationsOf));
   const client = await readFile(root + libraryEntries.client, 'utf8');
   return {
-    // Programs that are compiled for older versions of JavaScript do not know `Symbol.asyncDispose`.
+    // Only the target `esnext` knows `Symbol.asyncDispose`. With the default target of TypeScript 7, a program would not compile.
     'raft-store.d.cts': `/// <reference lib="esnext.disposable" />\n${parts.join('')}export {};\n`,
     'raft-store.d.mts': 'export * from "./raft-store.cjs";\n',
     'client.d.cts': client.replaceAll(/from\s'.*'/g, 'from "./raft-store.cjs"'),
