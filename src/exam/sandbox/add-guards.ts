@@ -1,5 +1,5 @@
 import { parser } from '@lezer/javascript';
-import { firstWhere } from '../../core/timeline/view/outline.ts';
+import { firstWhere } from '../../core/base/first-where.ts';
 import { AWAIT_NAME } from './later-work.ts';
 import { TRACKER_NAME } from './line-tracker.ts';
 import { GUARD_NAME } from './loop-guard.ts';

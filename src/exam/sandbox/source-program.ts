@@ -2,7 +2,7 @@ import { errorMessage } from '../../core/base/errors.ts';
 import { type Program, ProgramError, quoted } from '../core/program/protocol.ts';
 import { scriptGlobals, ScriptProgram } from '../core/program/script-program.ts';
 import { type CompileError, explainSyntaxError, META_NAME, stripTypes } from '../core/program/strip-types.ts';
-import { firstWhere } from '../../core/timeline/view/outline.ts';
+import { firstWhere } from '../../core/base/first-where.ts';
 import { AWAIT_NAME, LaterWork } from './later-work.ts';
 import { placeInCode } from '../core/program/script-locator.ts';
 import { addGuards } from './add-guards.ts';

@@ -1,3 +1,4 @@
+import { firstWhere } from '../../core/base/first-where.ts';
 import { type EvidenceFile, memoryFile } from '../model/evidence.ts';
 
 interface JoinedFile extends EvidenceFile {
@@ -15,15 +16,7 @@ export function joinedFile(path: string, parts: readonly Uint8Array[]): JoinedFi
   let sizeBytes = 0;
   const ends = parts.map(({ length }) => (sizeBytes += length));
   /** The index of the part that holds a byte. */
-  const findPart = (position: number): number => {
-    let [low, high] = [0, parts.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((ends[middle] ?? 0) > position) high = middle;
-      else low = middle + 1;
-    }
-    return low;
-  };
+  const findPart = (position: number): number => firstWhere(ends.length, (place) => (ends[place] ?? 0) > position);
   return {
     path,
     sizeBytes,

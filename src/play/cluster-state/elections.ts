@@ -2,7 +2,7 @@ import { isVoter, type LogPlace, type NodeId } from '../../core/raft/types.ts';
 import { hasStoppedTimers } from '../../core/run/world.ts';
 import { entryAt, lastIndexOf, type NodeView, tellsLog } from '../../core/timeline/view/view.ts';
 import { canTalk, isRunning, runningAmong } from './network.ts';
-import { firstWhere } from '../../core/timeline/view/outline.ts';
+import { firstWhere } from '../../core/base/first-where.ts';
 import { formQuorum, rulesIn } from '../../core/timeline/view/quorum.ts';
 import type { ViewContext } from './view-context.ts';
 

@@ -1,7 +1,7 @@
 import { isSentOnce } from '../../core/kv/command.ts';
 import type { NodeId } from '../../core/raft/types.ts';
 import type { Attempt } from '../../core/timeline/requests/request-life.ts';
-import { firstWhere } from '../../core/timeline/view/outline.ts';
+import { firstWhere } from '../../core/base/first-where.ts';
 import { type RequestView, termAt } from '../../core/timeline/view/view.ts';
 import { listAttempts, listEntries } from './request-entry.ts';
 import type { ViewContext } from './view-context.ts';

@@ -1,5 +1,6 @@
 import { isByMachine } from '../../core/run/action.ts';
-import { type ActionMark, firstWhere } from '../../core/timeline/view/outline.ts';
+import { firstWhere } from '../../core/base/first-where.ts';
+import type { ActionMark } from '../../core/timeline/view/outline.ts';
 import type { ViewContext } from './view-context.ts';
 import type { NodeId } from '../../core/raft/types.ts';
 

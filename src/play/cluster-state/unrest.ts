@@ -1,5 +1,5 @@
 import type { NodeId } from '../../core/raft/types.ts';
-import { firstWhere } from '../../core/timeline/view/outline.ts';
+import { firstWhere } from '../../core/base/first-where.ts';
 import { chanceOf } from './elections.ts';
 import { canPass, runningAmong } from './network.ts';
 import { findLastAction } from './recent-actions.ts';

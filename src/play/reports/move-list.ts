@@ -6,7 +6,7 @@ import type { Excerpt } from '../../core/timeline/export/excerpt.ts';
 import { type Action, isByMachine } from '../../core/run/action.ts';
 import { isWaiting } from '../../core/run/waiting.ts';
 import { findMoveNumber, listMoves } from '../../core/timeline/view/move-columns.ts';
-import { firstWhere } from '../../core/timeline/view/outline.ts';
+import { firstWhere } from '../../core/base/first-where.ts';
 
 /** The moves by hand of a report. */
 export interface MoveList {

@@ -1,3 +1,4 @@
+import { firstWhere } from '../../base/first-where.ts';
 import { type CompiledHistory, type HistoryOperation, READ, SWAP, WRITE } from './compiled-history.ts';
 
 /**
@@ -143,13 +144,6 @@ export class RequiredStates {
   /** The first position in a list whose operation returns at the entry or later. */
   #firstAfter(operations: readonly number[], entry: number): number {
     const { returns } = this.#entries;
-    let low = 0;
-    let high = operations.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((returns[operations[middle] ?? 0] ?? 0) < entry) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return firstWhere(operations.length, (place) => (returns[operations[place] ?? 0] ?? 0) >= entry);
   }
 }

@@ -1,3 +1,4 @@
+import { firstWhere } from '../../base/first-where.ts';
 import { compileHistory, type HistoryOperation, isRequired, type Value } from './compiled-history.ts';
 import { search, type SearchLimits, type SearchResult } from './search.ts';
 
@@ -34,19 +35,16 @@ export function explain(operations: readonly HistoryOperation[], initial: Value)
     .map(({ returnedAt }) => returnedAt)
     .sort((one, other) => one - other);
   // If a prefix is not linearizable, no longer one is, so a binary search finds the longest one that is.
-  let good = 0;
-  let bad = returns.length;
-  let prefix: readonly HistoryOperation[] = [];
-  while (bad - good > 1) {
-    const middle = (good + bad) >> 1;
-    const result = linearize(prefixUntil(operations, returns[middle - 1] ?? 0), initial);
-    if (result.type === 'unknown') return undefined;
-    if (result.type === 'linearizable') {
-      good = middle;
-      prefix = result.linearization;
-    } else bad = middle;
-  }
-  const to = returns[bad - 1] ?? 0;
+  /** The latest comes first. */
+  const results: SearchResult[] = [];
+  const isTooHard = (): boolean => results[0]?.type === 'unknown';
+  const spare = firstWhere(returns.length - 1, (cut) => {
+    if (!isTooHard()) results.unshift(linearize(prefixUntil(operations, returns.at(-2 - cut) ?? 0), initial));
+    return results[0]?.type === 'linearizable';
+  });
+  if (isTooHard()) return undefined;
+  const prefix = results.find((result) => result.type === 'linearizable')?.linearization ?? [];
+  const to = returns.at(-1 - spare) ?? 0;
   const culprit = operations.find(({ returnedAt }) => returnedAt === to);
   if (culprit === undefined) return undefined;
   return { culprit, prefix, stretch: findStretch(prefixUntil(operations, to), initial, culprit) };
@@ -105,13 +103,8 @@ function findStretch(prefix: readonly HistoryOperation[], initial: Value, culpri
     bad = Math.min(starts.length, bad * 2);
   }
   const needsInitial = bad === starts.length && !isBad(bad);
-  if (needsInitial) good = bad;
-  while (bad - good > 1) {
-    const middle = (good + bad) >> 1;
-    if (isBad(middle)) bad = middle;
-    else good = middle;
-  }
-  const from = starts[bad - 1] ?? 0;
+  const spare = needsInitial ? 0 : firstWhere(bad - 1 - good, (cut) => !isBad(bad - 1 - cut));
+  const from = starts[bad - 1 - spare] ?? 0;
   const operations = needsInitial
     ? sift(prefix, culprit, (some) => linearize(some, initial).type === 'not-linearizable')
     : sift(suffixFrom(prefix, from), culprit, isNeverLinearizable);

@@ -1,3 +1,4 @@
+import { firstWhere } from '../../base/first-where.ts';
 import { Candidates } from './candidates.ts';
 import {
   APPEND,
@@ -437,12 +438,5 @@ function zonesOf({ required, kinds, expected, results, pending, states, initial 
 
 /** The number of zones that begin before the time. */
 function countBefore(zones: readonly Zone[], time: number): number {
-  let low = 0;
-  let high = zones.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((zones[middle]?.firstReturn ?? 0) < time) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return firstWhere(zones.length, (place) => (zones[place]?.firstReturn ?? 0) >= time);
 }

@@ -8,7 +8,7 @@ import type { ActorId, AnyMessage, EventBody, TimelineEvent } from '../events/ev
 import type { RecordedInput } from '../events/turn-record.ts';
 import type { Action } from '../../run/action.ts';
 import type { Timeline } from '../timeline.ts';
-import { firstWhere } from '../view/outline.ts';
+import { firstWhere } from '../../base/first-where.ts';
 import { eventAt, type EventTest, findLast, findSending, listAll, type Stretch } from './earlier-events.ts';
 import { findTimeoutCause } from './timeout-cause.ts';
 import { findCausingTurn, type Turn, turnAt } from './turns.ts';

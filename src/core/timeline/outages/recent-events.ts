@@ -1,5 +1,5 @@
 import { type TimelineEvent, timeOf } from '../events/event.ts';
-import { firstWhere } from '../view/outline.ts';
+import { firstWhere } from '../../base/first-where.ts';
 import { dateReturns } from './own-order.ts';
 
 /** A position in the order of own times. `arrival` counts the events, and decides between equal times. */

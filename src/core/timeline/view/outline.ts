@@ -1,3 +1,4 @@
+import { firstWhere } from '../../base/first-where.ts';
 import type { NodeId, Role } from '../../raft/types.ts';
 import { type Action, isByMachine } from '../../run/action.ts';
 import type { ActionEvent, TimelineEvent } from '../events/event.ts';
@@ -480,18 +481,6 @@ export class Outline {
 interface Span {
   readonly fromUs: number;
   readonly toUs: number;
-}
-
-/** The first place for which the condition holds; `length` if there is none. It holds for all places after that, too. */
-export function firstWhere(length: number, holds: (place: number) => boolean): number {
-  let low = 0;
-  let high = length;
-  while (low < high) {
-    const middle = Math.floor((low + high) / 2);
-    if (holds(middle)) high = middle;
-    else low = middle + 1;
-  }
-  return low;
 }
 
 /** The position of the first span that ends after that moment. */

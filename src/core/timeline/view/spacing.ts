@@ -1,5 +1,6 @@
 import { DELIVERY_US } from '../../run/waiting.ts';
-import { COLUMN_US, firstWhere, type MoveMark, type Outline } from './outline.ts';
+import { firstWhere } from '../../base/first-where.ts';
+import { COLUMN_US, type MoveMark, type Outline } from './outline.ts';
 import type { View } from './view.ts';
 
 // A move by hand can take 0.1 ms or 10 s, and its length says nothing. So pictures use spaced time: each move, and each delivery of

@@ -1,4 +1,4 @@
-import { firstWhere } from './outline.ts';
+import { firstWhere } from '../../base/first-where.ts';
 import { lastIndexOf, type NodeView, termAt } from './view.ts';
 
 /** The last index of each of the latest `count` terms in a log, the highest first. Bisection reads few entries of a long log. */

@@ -1,4 +1,5 @@
-import { firstWhere, type ViolationMark } from '../../../core/timeline/view/outline.ts';
+import { firstWhere } from '../../../core/base/first-where.ts';
+import type { ViolationMark } from '../../../core/timeline/view/outline.ts';
 import type { View } from '../../../core/timeline/view/view.ts';
 import type { Excerpt } from '../../../core/timeline/export/excerpt.ts';
 import { isAside, isSmallMove } from '../facts/small-moves.ts';

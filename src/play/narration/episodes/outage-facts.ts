@@ -1,4 +1,4 @@
-import { firstWhere } from '../../../core/timeline/view/outline.ts';
+import { firstWhere } from '../../../core/base/first-where.ts';
 import { type Fact, type FactOf, listFacts, type Noted } from '../facts/fact.ts';
 import type { FactReader } from '../facts/fact-reader.ts';
 import type { Stretch } from './stretches.ts';

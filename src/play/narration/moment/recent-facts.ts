@@ -1,5 +1,5 @@
 import { isFlooded } from '../../../core/timeline/view/busy.ts';
-import { firstWhere } from '../../../core/timeline/view/outline.ts';
+import { firstWhere } from '../../../core/base/first-where.ts';
 import { readFacts, readOtherWrites } from '../episodes/shared-episodes.ts';
 import { type Fact, isRoutine } from '../facts/fact.ts';
 import type { OtherWrite } from '../facts/other-writes.ts';

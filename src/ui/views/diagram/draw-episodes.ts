@@ -1,5 +1,5 @@
 import type { Episode } from '../../../play/narration/episodes/episodes.ts';
-import { firstWhere } from '../../../core/timeline/view/outline.ts';
+import { firstWhere } from '../../../core/base/first-where.ts';
 import type { NumberedEpisodes } from '../timeline/run-episodes.ts';
 import { EPISODES_PX } from './lanes.ts';
 import { type Pen, widthOf } from './pen.ts';

@@ -1,4 +1,4 @@
-import { firstWhere } from '../../../core/timeline/view/outline.ts';
+import { firstWhere } from '../../../core/base/first-where.ts';
 import { LABEL_LINE_PX } from './lanes.ts';
 import { kindOfMark, type Mark, marksIn, nameLabel, nameMark, nameMarks } from './marks.ts';
 import { type Pen, widthOf } from './pen.ts';

@@ -2,12 +2,8 @@ import type { NodeId } from '../../../core/raft/types.ts';
 import { nameAsOne, nameNodes } from '../../../core/timeline/describe/action-groups.ts';
 import { describeWhole, joinActions, labelWhole, type Whole } from '../../../core/timeline/describe/joined-actions.ts';
 import { describeBriefly } from '../../../core/timeline/describe/name-action.ts';
-import {
-  type ActionMark,
-  firstWhere,
-  type OutlineMark,
-  type ViolationMark,
-} from '../../../core/timeline/view/outline.ts';
+import { firstWhere } from '../../../core/base/first-where.ts';
+import type { ActionMark, OutlineMark, ViolationMark } from '../../../core/timeline/view/outline.ts';
 import type { EventTables, WriteMark } from './event-tables.ts';
 import type { TimeWindow } from './time-window.ts';
 import { capitalize, countOf, durationOf, pluralize } from '../../../core/base/text.ts';

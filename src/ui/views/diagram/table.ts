@@ -1,3 +1,5 @@
+import { firstWhere } from '../../../core/base/first-where.ts';
+
 /** The first size of the columns. */
 const FIRST_ROWS = 256;
 
@@ -67,14 +69,8 @@ export class Table<Column extends string> {
   /** The first row whose value in that ordered column is at least `least`. */
   rowAt(name: Column, least: number): number {
     const column = this.columns[name];
-    let low = this.#first;
-    let high = this.#end;
-    while (low < high) {
-      const middle = Math.floor((low + high) / 2);
-      if ((column[middle - this.#dropped] ?? Infinity) < least) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    const start = this.#first - this.#dropped;
+    return this.#first + firstWhere(this.#end - this.#first, (place) => (column[start + place] ?? Infinity) >= least);
   }
 
   #copy(): Partial<Record<Column, Float64Array>> {

@@ -1,5 +1,5 @@
 import { entryAt, lastIndexOf, type NodeView, termAt, type View } from '../../../core/timeline/view/view.ts';
-import { firstWhere } from '../../../core/timeline/view/outline.ts';
+import { firstWhere } from '../../../core/base/first-where.ts';
 import { findTermEnds } from '../../../core/timeline/view/term-ends.ts';
 import type { Entry } from '../../../core/raft/types.ts';
 import { isCommitted } from './log-details.tsx';

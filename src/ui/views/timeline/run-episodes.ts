@@ -5,7 +5,7 @@ import type { Episode } from '../../../play/narration/episodes/episodes.ts';
 import { shareEpisodes } from '../../../play/narration/episodes/shared-episodes.ts';
 import type { LiveEpisodes } from '../../../play/narration/episodes/live-episodes.ts';
 import type { Timeline } from '../../../core/timeline/timeline.ts';
-import { firstWhere } from '../../../core/timeline/view/outline.ts';
+import { firstWhere } from '../../../core/base/first-where.ts';
 import { isBusy } from '../../../core/timeline/view/busy.ts';
 import { usePlayground, usePlaygroundStore, useScheduler } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
