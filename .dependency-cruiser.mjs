@@ -113,7 +113,7 @@ const folders = {
   },
   'src/exam/browser': {
     folders: ['src/play/control', 'workers', 'src/exam/sandbox', 'src/exam/core', 'src/adapter/protocol', ...simulator],
-    packages: ['valibot'],
+    packages: ['@scure/base', 'valibot'],
   },
   'src/ui': {
     folders: [
@@ -149,6 +149,7 @@ const folders = {
       'd3-zoom',
       'topojson-client',
       'world-atlas',
+      '@scure/base',
       '@tanstack/react-virtual',
       'gifenc',
       'markdown-it',

@@ -1,3 +1,4 @@
+import { base64 } from '@scure/base';
 import type { Outcome } from '../core/exam.ts';
 import { ProgramError, type RemoteProgram } from '../core/program/protocol.ts';
 import {
@@ -96,7 +97,7 @@ class SocketExaminer implements WatchExaminer {
     if (reply?.type !== 'built') {
       throw new Error(reply?.type === 'rejected' ? reply.message : (this.#end ?? UNREADABLE));
     }
-    const wasm = Uint8Array.from(atob(reply.wasm), (byte) => byte.charCodeAt(0));
+    const wasm = new Uint8Array(base64.decode(reply.wasm));
     const { SandboxProgram } = await loadChunk(import('./sandbox-program.ts'));
     return () => new SandboxProgram({ type: 'load-go', binary: { wasm, support: reply.support, files: reply.files } });
   }

@@ -1,3 +1,4 @@
+import { base64 } from '@scure/base';
 import { fetchPageFile } from '../../play/control/browser/kept-files.ts';
 
 /** The page's `@font-face` rules with their files inside, by the address of the file. */
@@ -48,8 +49,7 @@ async function embedFontFace({ style, parentStyleSheet }: CSSFontFaceRule): Prom
   if (known !== undefined) return known;
   const response = await fetchPageFile(href);
   if (!response.ok) throw new Error(`The server does not have ${href}.`);
-  const bytes = new Uint8Array(await response.arrayBuffer());
-  const file = btoa(Array.from(bytes, (byte) => String.fromCodePoint(byte)).join(''));
+  const file = base64.encode(new Uint8Array(await response.arrayBuffer()));
   const kept = ['font-family', 'font-weight', 'unicode-range'].map((name) => `${name}:${style.getPropertyValue(name)}`);
   const rule = `@font-face{${kept.join(';')};src:url(data:font/woff2;base64,${file})}`;
   embedded.set(href, rule);
