@@ -49,9 +49,11 @@ describe('whitewater serve', () => {
     );
   });
 
-  it.each(['--supervised', '--supervised=99'])('tells a supervisor that passes %s to start again', async (flag) => {
+  it('tells a supervisor of another version to start again', async () => {
     const path = await writeConfig(`nodes: { n1: "127.0.0.1:${await reservePorts(1)}" }\n`);
-    const supervisor = new Supervisor({ argsOf: () => [builtProgram, 'serve', `--config=${path}`, flag, '--id=n1'] });
+    const supervisor = new Supervisor({
+      argsOf: () => [builtProgram, 'serve', `--config=${path}`, '--supervised=99', '--id=n1'],
+    });
     onTestFinished(() => supervisor.stop());
     await expect(supervisor.launch('n1')).rejects.toThrow(
       'Whitewater was updated while this cluster was running. Stop whitewater cluster, host or join',

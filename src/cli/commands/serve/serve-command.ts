@@ -39,7 +39,7 @@ export const addServeCommand: AddCommand = (program, terminal, exit, version) =>
     )
     .option('--faults', 'allow clients to cut and slow links, and tabs to be members, like faults: true')
     .option('--join', 'start without a cluster and wait for whitewater member add')
-    .addOption(new Option('--supervised [version]', 'exchange messages with whitewater cluster').hideHelp())
+    .addOption(new Option('--supervised <version>', 'exchange messages with whitewater cluster').hideHelp())
     .addOption(new Option('--hosted', 'run as a node of whitewater host or join').hideHelp())
     .option('--json', 'print the addresses as JSON')
     .addHelpText('after', helpText(help))

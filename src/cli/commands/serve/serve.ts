@@ -38,8 +38,8 @@ export interface ServeFlags {
   readonly faults?: true;
   readonly join?: true;
   readonly json?: true;
-  /** The parent process is a supervisor, whose messages have this version. True if it names none. */
-  readonly supervised?: string | true;
+  /** The parent process is a supervisor, whose messages have this version. */
+  readonly supervised?: string;
   /** That parent is `whitewater host` or `whitewater join`. */
   readonly hosted?: true;
 }
