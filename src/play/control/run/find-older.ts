@@ -3,8 +3,8 @@ import { findMoment, type Moment, type Timeline } from '../../../core/timeline/t
 import { loadChunk } from '../load-chunk.ts';
 import type { RunControl } from '../run-control.ts';
 import { readArchivedStretch } from './archived-stretch.ts';
-import { yieldToEventLoop } from './engine.ts';
 import type { OlderEvents, OnProgress } from './older-events.ts';
+import { finishInSlices } from './time-slices.ts';
 
 export const LACKS_HEARTBEATS = 'Old parts of the timeline lack their routine heartbeats.';
 
@@ -49,13 +49,8 @@ export async function findOlder({ control, liveTimeline, wanted, earlier, onProg
 }
 
 async function findArchived(live: Timeline, wanted: Moment, onProgress: OnProgress): Promise<FoundMoment> {
-  const steps = readArchivedStretch(live, wanted);
-  let step = steps.next();
-  for (; step.done !== true; step = steps.next()) {
-    if (!onProgress(step.value)) return { timeline: live, cursor: undefined };
-    await yieldToEventLoop();
-  }
-  const timeline = step.value;
+  const timeline = await finishInSlices(readArchivedStretch(live, wanted), onProgress);
+  if (timeline === undefined) return { timeline: live, cursor: undefined };
   const cursor = findMoment(timeline, wanted);
   return cursor === undefined
     ? { timeline, cursor: timeline.first, remark: 'The page no longer holds the events before this moment.' }

@@ -3,7 +3,7 @@ import type { Timeline } from '../../../core/timeline/timeline.ts';
 import { LACKS_HEARTBEATS } from '../../../play/control/run/find-older.ts';
 import { PastReader } from '../../../play/control/run/past-reader.ts';
 import type { Playground } from '../../state/store.ts';
-import { finishInSlices } from '../../state/time-slices.ts';
+import { finishInSlices } from '../../../play/control/run/time-slices.ts';
 import type { Stretch } from './draw-picture.tsx';
 
 /** The playground to draw. The remark says which of its events are missing. */

@@ -8,7 +8,7 @@ import { type FormatName, formatOf, prepareExport, readForExport } from '../../.
 import { keepEpisodes } from '../../../play/narration/episodes/shared-episodes.ts';
 import { addressOfLink } from '../../state/runs/copy-link.ts';
 import type { Playground } from '../../state/store.ts';
-import { createPause } from '../../state/time-slices.ts';
+import { createPause, finishInSlices } from '../../../play/control/run/time-slices.ts';
 import { describeEmptyTime } from './chosen-time.ts';
 import { readRunAtOpening } from './opening-moment.ts';
 import { PREVIEW_LENGTH } from './text-preview.tsx';
@@ -62,10 +62,8 @@ export function useExport(
         return isWanted;
       };
       /** Resolves to undefined if the export is no longer wanted. */
-      const finish = async <Result>(steps: Generator<unknown, Result, void>): Promise<Result | undefined> => {
-        for (let step = steps.next(); await pause(); step = steps.next()) if (step.done === true) return step.value;
-        return undefined;
-      };
+      const finish = <Result>(steps: Generator<unknown, Result, void>): Promise<Result | undefined> =>
+        finishInSlices(steps, () => isWanted);
       const status = readClock();
       const { isHistory = false, isState = false } = formatOf(options.format);
       // These formats have no field for the start that was typed for another one.

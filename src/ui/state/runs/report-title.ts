@@ -3,7 +3,7 @@ import { provenanceOf } from '../../../core/check/run-checker.ts';
 import { excerptOf } from '../../../core/timeline/export/excerpt.ts';
 import { createReport } from '../../../play/reports/report.ts';
 import type { Playground } from '../store.ts';
-import { finishInSlices } from '../time-slices.ts';
+import { finishInSlices } from '../../../play/control/run/time-slices.ts';
 
 /** The title of the report on the run so far. The checks run first, because the title tells of a violation. */
 export async function findReportTitle({

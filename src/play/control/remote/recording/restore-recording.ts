@@ -3,7 +3,7 @@ import type { ActorId } from '../../../../core/timeline/events/event.ts';
 import { LiveOutages } from '../../../../core/timeline/outages/live-outages.ts';
 import { Timeline } from '../../../../core/timeline/timeline.ts';
 import { huesByNumber } from '../../../../core/timeline/view/term-hues.ts';
-import { yieldToEventLoop } from '../../run/engine.ts';
+import { finishInSlices } from '../../run/time-slices.ts';
 import { findHoles, listExpectedParts, markHoles } from './holes.ts';
 import type { PartRange, RecordingCipher, RecordingHead } from './recording-format.ts';
 import { isWriteOrFault } from './write-or-fault.ts';
@@ -31,12 +31,8 @@ export async function readRecording(
   parts: ReadonlyMap<number, Uint8Array>,
   cipher: RecordingCipher,
 ): Promise<RestoredRecording | undefined> {
-  const steps = restoreRecording(head, parts, cipher);
   try {
-    for (let step = steps.next(); ; step = steps.next()) {
-      if (step.done === true) return step.value;
-      await yieldToEventLoop();
-    }
+    return await finishInSlices(restoreRecording(head, parts, cipher));
   } catch {
     // Its events make no timeline.
     return undefined;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { createPause } from '../../../src/ui/state/time-slices.ts';
+import { createPause, finishInSlices } from '../../../../src/play/control/run/time-slices.ts';
 
 /** Runs a job of 3 s on a fake clock, beside a page that takes `frameMs` in each pause. */
 async function runJob(frameMs: number): Promise<{ readonly totalMs: number; readonly longestSliceMs: number }> {
@@ -26,4 +26,18 @@ it('a job gets more than half of the time on a page with slow frames', async () 
 it('a job lets an idle page draw each frame, and never blocks a busy one for more than a second', async () => {
   expect((await runJob(1)).longestSliceMs).toBe(12);
   expect((await runJob(5_000)).longestSliceMs).toBe(1_000);
+});
+
+it('a job gives its result, or does no further step once it is refused', async () => {
+  const done: number[] = [];
+  function* count(): Generator<number, string, void> {
+    for (const step of [1, 2, 3]) {
+      done.push(step);
+      yield step;
+    }
+    return 'end';
+  }
+  expect(await finishInSlices(count(), (step) => step < 2)).toBeUndefined();
+  expect(done).toEqual([1, 2]);
+  expect(await finishInSlices(count())).toBe('end');
 });

@@ -1,4 +1,4 @@
-import { yieldToEventLoop } from '../../play/control/run/engine.ts';
+import { yieldToEventLoop } from './engine.ts';
 
 /** The bounds of the time in which the page cannot draw, in milliseconds. A step of the job may take a little longer. */
 const MIN_SLICE_MS = 12;
@@ -26,11 +26,21 @@ export function createPause(
   };
 }
 
-export async function finishInSlices<Result>(steps: Generator<unknown, Result, void>): Promise<Result> {
+/** Does all steps of a job, and lets the page draw in between. Resolves to undefined as soon as `shouldGoOn` refuses a step's value. */
+export function finishInSlices<Result>(steps: Generator<unknown, Result, void>): Promise<Result>;
+export function finishInSlices<Value, Result>(
+  steps: Generator<Value, Result, void>,
+  shouldGoOn: (value: Value) => boolean,
+): Promise<Result | undefined>;
+export async function finishInSlices<Value, Result>(
+  steps: Generator<Value, Result, void>,
+  shouldGoOn: (value: Value) => boolean = () => true,
+): Promise<Result | undefined> {
   const pause = createPause();
   for (;;) {
     const step = steps.next();
     if (step.done === true) return step.value;
     await pause();
+    if (!shouldGoOn(step.value)) return undefined;
   }
 }
