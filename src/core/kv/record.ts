@@ -1,6 +1,6 @@
 import { Packr, RESERVE_START_SPACE, RESET_BUFFER_MODE } from 'msgpackr';
 import * as v from 'valibot';
-import { nodeZlib } from '../base/node-zlib.ts';
+import { crc32 as nativeCrc32 } from '#zlib';
 import { crc32 } from '../base/crc32.ts';
 
 /** The outcome of decoding a record. `problem` continues a sentence that begins with "the record". */
@@ -23,12 +23,13 @@ const packr: Packing = new Packr({ useRecords: false });
 
 /** In Node.js, smaller records share blocks of memory. Browsers would store the whole block with each record. */
 const MAX_SHARED_BYTES = 2_048;
+const isNodeJs = nativeCrc32 !== undefined;
 const BLOCK_BYTES = 16_384;
 let block = new ArrayBuffer(BLOCK_BYTES);
 let usedBytes = 0;
 
 function allocate(length: number): Uint8Array {
-  if (nodeZlib === undefined || length > MAX_SHARED_BYTES) return new Uint8Array(length);
+  if (!isNodeJs || length > MAX_SHARED_BYTES) return new Uint8Array(length);
   if (usedBytes + length > BLOCK_BYTES) [block, usedBytes] = [new ArrayBuffer(BLOCK_BYTES), 0];
   usedBytes += length;
   return new Uint8Array(block, usedBytes - length, length);
