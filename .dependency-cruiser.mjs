@@ -175,7 +175,7 @@ const folders = {
       'negotiator',
       'msgpackr',
       'pino',
-      'prom-client',
+      '@prometheus-io/client',
       'reflect-metadata',
       'valibot',
       'ws',

@@ -33,7 +33,7 @@ export const commandModules = [
   'fastify',
   'negotiator',
   'pino',
-  'prom-client',
+  '@prometheus-io/client',
   'valibot',
   'ws',
   'yaml',

@@ -1,5 +1,5 @@
 import type { FastifyInstance } from 'fastify';
-import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
+import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from '@prometheus-io/client';
 import type { AsyncClient } from '../node/async-client.ts';
 import type { ServedNode } from '../node/served-node.ts';
 
@@ -10,7 +10,7 @@ type Reading = readonly [name: string, help: string, read: () => number];
 
 let processRegistry: Registry | undefined;
 
-/** All nodes of a process share these metrics, because prom-client can never stop the observers that it starts for them. */
+/** All nodes of a process share these metrics, because the library can never stop the observers that it starts for them. */
 function collectProcessMetrics(): Registry {
   if (processRegistry === undefined) {
     processRegistry = new Registry();
