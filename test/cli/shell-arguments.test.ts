@@ -81,6 +81,7 @@ describe('A pattern', () => {
     ['n?.log', ['n1.log', 'n2.log']],
     ['n[1].log', ['n[1].log']],
     ['* (1).txt', ['copy (1).txt']],
+    ['*(1).txt', ['copy (1).txt']],
     ['cp-*', ['cp-1', 'cp-2']],
     ['*/', ['cp-1', 'cp-2']],
     ['*/a.txt', ['cp-1/a.txt', 'cp-2/a.txt']],

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
+// `fs.glob` follows links to folders at both `*` and `**` or at neither, and has no escapes and no `noext`.
 // The main entry bundles its dependencies, which would hide them from our list of licences.
 import { glob } from 'glob/raw';
 
