@@ -71,14 +71,12 @@ export function describePublic(host: string): string {
 
 /** The address from which this machine would reach another one. Undefined if there is no route. Nothing is sent. */
 export async function findSourceAddress(host: string): Promise<string | undefined> {
-  const socket = createSocket(isIP(host) === 6 ? 'udp6' : 'udp4');
+  await using socket = createSocket(isIP(host) === 6 ? 'udp6' : 'udp4');
   try {
     socket.connect(9, host);
     await once(socket, 'connect');
     return socket.address().address;
   } catch {
     return undefined;
-  } finally {
-    socket.close();
   }
 }

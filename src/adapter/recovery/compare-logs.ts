@@ -389,10 +389,9 @@ function lossesOf(chosen: Replay, others: readonly Replay[]): Pick<Choice, 'lose
       if (key !== undefined) (index > committedIndex ? uncertainKeys : committedKeys).add(key);
     }
   }
-  const onlyUncertain = [...uncertainKeys].filter((key) => !committedKeys.has(key));
   return {
     losesCommitted: lossOf(committedEntries, [...committedKeys]),
-    losesUncertain: lossOf(uncertainEntries.size, onlyUncertain),
+    losesUncertain: lossOf(uncertainEntries.size, [...uncertainKeys.difference(committedKeys)]),
   };
 }
 

@@ -56,10 +56,7 @@ async function watch(client: HttpClient, flags: WatchFlags, terminal: Terminal):
   const { stopped, signal, stop } = onStopSignal();
   const stops = new Map<NodeId, () => void>();
   // An unexpected error in any of the loops below ends the command.
-  let fail: (error: unknown) => void = () => undefined;
-  const failed = new Promise<never>((_resolve, reject) => {
-    fail = reject;
-  });
+  const { promise: failed, reject: fail } = Promise.withResolvers<never>();
   const waitForRetry = (): Promise<void> => Promise.race([stopped, sleep(RETRY_MS)]);
 
   const followMember = async (member: Member): Promise<void> => {

@@ -154,12 +154,15 @@ function isTrustedOrigin(origin: string, host: string | undefined, rules: Access
   if (own === undefined) return false;
   if (authority === host) return true;
   // The page of one node connects to all nodes. Loopback names are the same machine.
-  return [...nodes.values()].some(({ addresses }) =>
-    addresses.some(
-      (address) =>
-        address.port === own.port && (address.host === own.host || (isLoopback(address.host) && isLoopback(own.host))),
-    ),
-  );
+  return nodes
+    .values()
+    .some(({ addresses }) =>
+      addresses.some(
+        (address) =>
+          address.port === own.port &&
+          (address.host === own.host || (isLoopback(address.host) && isLoopback(own.host))),
+      ),
+    );
 }
 
 /**
@@ -190,9 +193,11 @@ function isOwnHost(host: string | undefined, { nodes }: AccessRules): boolean {
   if (host === undefined) return false;
   // DNS rebinding needs a name. Probes of Kubernetes use the IP address of the pod.
   if (isLoopback(host) || isIP(host) !== 0) return true;
-  return [...nodes.values()].some(({ addresses, listenAddresses }) =>
-    [...addresses, ...listenAddresses].some((address) => address.host === host),
-  );
+  return nodes
+    .values()
+    .some(({ addresses, listenAddresses }) =>
+      [...addresses, ...listenAddresses].some((address) => address.host === host),
+    );
 }
 
 /** The host in a Host header, which may lack a port. */

@@ -77,14 +77,11 @@ const undecided: readonly ProblemType[] = ['not-executed', 'no-member', 'outcome
 
 /** The error responses, one for each status. */
 function problems(types: readonly ProblemType[]): Json {
-  const descriptions = new Map<number, string[]>();
-  for (const type of types) {
-    const { status, title } = problemTypes[type];
-    descriptions.set(status, [...(descriptions.get(status) ?? []), `${problemUri(type)}: ${title}.`]);
-  }
+  const byStatus = Map.groupBy(types, (type) => problemTypes[type].status);
+  const describe = (type: ProblemType): string => `${problemUri(type)}: ${problemTypes[type].title}.`;
   const content = { 'application/problem+json': { schema: { $ref: '#/components/schemas/Problem' } } };
   return Object.fromEntries(
-    [...descriptions].map(([status, sentences]) => [String(status), { description: sentences.join(' '), content }]),
+    [...byStatus].map(([status, all]) => [String(status), { description: all.map(describe).join(' '), content }]),
   );
 }
 

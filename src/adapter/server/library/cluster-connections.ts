@@ -80,7 +80,7 @@ export class ClusterConnections {
       const foreign = this.#findProblem('WHITEWATER_INVALID_OPTION', urls);
       if (foreign !== undefined) throw foreign;
       if (this.#connected.size > 0) return;
-      const hasTlsMismatch = [...this.#endpoints.values()].every((endpoint) => endpoint.hasTlsMismatch);
+      const hasTlsMismatch = this.#endpoints.values().every((endpoint) => endpoint.hasTlsMismatch);
       if (this.isDenied || hasTlsMismatch || performance.now() >= endMs) {
         const code = this.isDenied ? 'WHITEWATER_UNAUTHORIZED' : 'WHITEWATER_UNAVAILABLE';
         throw new RaftStoreError(code, ['Cannot connect to the cluster.', ...this.problems].join(' '));
@@ -152,9 +152,9 @@ export class ClusterConnections {
 
   /** An address that is silent or refuses the token proves nothing: a member may return there, and tell where the others are. */
   #updateReplaced(): void {
-    const areAllForeign = [...this.#endpoints.values()].every(
-      ({ problem }) => problem?.code === 'WHITEWATER_INVALID_OPTION',
-    );
+    const areAllForeign = this.#endpoints
+      .values()
+      .every(({ problem }) => problem?.code === 'WHITEWATER_INVALID_OPTION');
     const isReplaced = this.nodes.length === 0 && (this.isReplaced || areAllForeign);
     if (isReplaced === this.isReplaced) return;
     this.isReplaced = isReplaced;

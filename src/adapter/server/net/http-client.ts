@@ -182,8 +182,7 @@ export class HttpClient {
     const probes: Promise<void>[] = [];
     const responding = new Set<number>();
     let readyAt: number | undefined;
-    let onReady = (): void => undefined;
-    const ready = new Promise<void>((resolve) => (onReady = resolve));
+    const { promise: ready, resolve: onReady } = Promise.withResolvers<void>();
     const ask = async (at: number): Promise<void> => {
       const status = await this.#probe(this.#options.urls[at] ?? '');
       if (status !== undefined) responding.add(at);

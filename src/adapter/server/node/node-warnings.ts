@@ -70,7 +70,7 @@ export class NodeWarnings {
   }
 
   checkRoundTrips(voters: readonly NodeId[], nowMs: number): void {
-    const isMeasuring = [...this.#roundTrips.values()].some(({ length }) => length < ROUND_TRIP_SAMPLES);
+    const isMeasuring = this.#roundTrips.values().some(({ length }) => length < ROUND_TRIP_SAMPLES);
     if (isMeasuring || nowMs - this.#warnedMs < REPEAT_MS) return;
     for (const warning of this.findTimingWarnings(voters)) {
       this.#warnedMs = nowMs;

@@ -72,7 +72,7 @@ export class PendingClientRequests {
   }
 
   #evict(): void {
-    const most = [...this.#idsByRequester.values()].reduce((one, other) => (other.size > one.size ? other : one));
+    const most = this.#idsByRequester.values().reduce((one, other) => (other.size > one.size ? other : one));
     const [oldest = ''] = most.keys();
     this.#pending.get(oldest)?.onEvict?.();
     this.#delete(oldest);

@@ -61,7 +61,11 @@ export function describeWriteError(path: string, error: unknown): string {
 
 /** The system's words, such as "permission denied", without the code and the name of the call. */
 function reasonOf(error: unknown): string {
-  return [...getSystemErrorMap().values()].find(([code]) => code === codeOf(error))?.[1] ?? errorMessage(error);
+  return (
+    getSystemErrorMap()
+      .values()
+      .find(([code]) => code === codeOf(error))?.[1] ?? errorMessage(error)
+  );
 }
 
 export function describeFolderError(path: string, error: unknown): string {

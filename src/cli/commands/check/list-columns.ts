@@ -89,7 +89,7 @@ export function readColumns(heading: ListRow, rows: readonly ListRow[]): NamedRo
     ),
   );
   const sureColumns = new Set([...nameColumns, ...identityColumns]);
-  const hasUnsureText = [...textColumns].filter((at) => !sureColumns.has(at)).length > (hasStudents ? 0 : 1);
+  const hasUnsureText = textColumns.difference(sureColumns).size > (hasStudents ? 0 : 1);
   const hasUnsureName = written.some((title, at) => NAME_OR_STUDENT.test(titles[at] ?? '') && hasUnknownRemark(title));
   const table = placed.map(({ row, cells, fits }): TableRow => {
     // All the text of a row would include a column that can name another person.

@@ -62,9 +62,7 @@ export async function checkListenName(
   machine = thisMachine,
 ): Promise<string | undefined> {
   const [{ host, port } = { host: '', port: 0 }, ...more] = nodes.get(id)?.listenAddresses ?? [];
-  const hasRemotePeer = [...nodes.values()].some(
-    ({ addresses: [peer] }) => peer.host !== host && !isLoopback(peer.host),
-  );
+  const hasRemotePeer = nodes.values().some(({ addresses: [peer] }) => peer.host !== host && !isLoopback(peer.host));
   if (!hasRemotePeer || more.length > 0 || isIP(host) !== 0 || isLoopback(host)) return undefined;
   const [address] = await machine.resolve(host);
   if (address === undefined || !isLoopback(address)) return undefined;
