@@ -4,10 +4,21 @@
 // It is the script `postprepare`, which npm runs only in a checkout, also in the one that it makes of a git address. With the name
 // `prepare`, npm would warn of an install script in the packed file, which does not contain this one.
 import '../node-version.mjs';
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { chmod, mkdir, rm, symlink } from 'node:fs/promises';
 import { isBundleFresh } from '../build/check-bundle.mjs';
 import { root } from '../root.mjs';
+
+// npm builds a git address in its cache, which can be below a node_modules. There Node.js strips no types by itself.
+if (import.meta.url.includes('/node_modules/')) {
+  const { registerHooks, stripTypeScriptTypes } = await import('node:module');
+  registerHooks({
+    load(url, context, nextLoad) {
+      if (!url.endsWith('.ts')) return nextLoad(url, context);
+      return { format: 'module', source: stripTypeScriptTypes(readFileSync(new URL(url), 'utf8')), shortCircuit: true };
+    },
+  });
+}
 
 // Without the development packages nothing can be built. The command reports that when it is called.
 if (existsSync(`${root}node_modules/vite`)) {

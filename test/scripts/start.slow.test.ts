@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { mkdir, rename, writeFile } from 'node:fs/promises';
-import { join, sep } from 'node:path';
+import { dirname, join, sep } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { eventually } from '../support/eventually.ts';
@@ -133,6 +133,19 @@ describe('a due build that cannot work', () => {
       const output = `Whitewater needs Node.js 26.6 or newer; this is ${version}.\n`;
       expect(await (await start([], env, script)).ended).toEqual({ code, output });
     }
+  });
+
+  it('reaches the build of a git address if the cache of npm is below node_modules', async () => {
+    await installBundler('');
+    await writeFiles({
+      'scripts/build/node-bundle.ts': "export const buildBundle = (): void => console.log('built');",
+      'dist/index.html': '',
+    });
+    const cached = join(folder, 'node_modules/.cache/clone');
+    await mkdir(dirname(cached), { recursive: true });
+    await rename(checkout, cached);
+    const { ended } = await start([], { NODE_NO_WARNINGS: '1' }, join(cached, 'scripts/install/prepare.mjs'));
+    expect(await ended).toEqual({ code: 0, output: 'built\n' });
   });
 
   it('says so if Node.js runs no TypeScript', async () => {
