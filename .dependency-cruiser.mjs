@@ -265,8 +265,9 @@ const layers = {
     'view/', // The fold, and what can be read from a view
     'outages/', // Gives the fold of outages the events of a real cluster in the order in which they happened
     'requests/', // The index of requests: what became of each
+    'blocks/', // Holds the events, packs the older ones, and folds the view after any of them
     'archive/', // Keeps the events that a timeline drops, without idle heartbeats
-    'timeline.ts', // Stores the events, and finds the view of any moment
+    'timeline.ts', // Passes each event to the parts above, and moves the oldest to the archive
     'describe/', // Events and actions in words
     'request-queries/', // Finds requests on a timeline, such as those that a change of leader affected
     'causes/', // The causes of an event, and the turn that it belongs to

@@ -5,6 +5,7 @@ import { EventMerge } from '../src/core/timeline/events/event-merge.ts';
 import { LiveOutages } from '../src/core/timeline/outages/live-outages.ts';
 import { type Run, RUN_VERSION } from '../src/core/run/run.ts';
 import { Timeline } from '../src/core/timeline/timeline.ts';
+import * as packer from '../src/core/timeline/events/packed-events.ts';
 import { LiveEpisodes } from '../src/play/narration/episodes/live-episodes.ts';
 import type { Report } from './report.ts';
 
@@ -29,7 +30,11 @@ export function measureLateEvents(report: Report): void {
   const events = playRun({ format: 'whitewater-run', version: RUN_VERSION, seed: 1, config, actions, untilUs });
   const winner = events.find(({ atUs, event }) => atUs > KILL_US && event.type === 'became-leader')?.actor ?? '';
   const isHeld = ({ actor, atUs }: TimelineEvent): boolean => actor === winner && atUs > KILL_US;
-  const [merge, outages, timeline] = [new EventMerge(), new LiveOutages(config), new Timeline(config)];
+  const [merge, outages, timeline] = [
+    new EventMerge(),
+    new LiveOutages(config),
+    new Timeline(config, { getPacker: () => packer }),
+  ];
   const episodes = new LiveEpisodes(timeline, { origin: 'real' });
   const show = (timed: TimelineEvent): number => {
     const startMs = performance.now();

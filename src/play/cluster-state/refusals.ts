@@ -2,6 +2,7 @@ import type { NodeId } from '../../core/raft/types.ts';
 import { causeOf } from '../../core/timeline/causes/causes.ts';
 import type { EventBody } from '../../core/timeline/events/event.ts';
 import type { Timeline } from '../../core/timeline/timeline.ts';
+import { findIdlePart } from '../../core/timeline/causes/busy-events.ts';
 import type { NodeView } from '../../core/timeline/view/view.ts';
 import type { ViewContext } from './view-context.ts';
 
@@ -35,7 +36,7 @@ const beforeCounts: ReadonlySet<EventBody['type']> = new Set([
 
 function findCount(timeline: Timeline, eventCount: number, candidate: NodeId, voter: NodeId): number | undefined {
   for (let index = eventCount - 1; index >= timeline.first; index -= 1) {
-    const idle = timeline.findIdlePart(index, candidate);
+    const idle = findIdlePart(timeline, index, candidate);
     if (idle !== undefined) {
       index = idle.first;
       continue;

@@ -1,5 +1,6 @@
 import type { EventKind } from '../../core/timeline/describe/describe.ts';
 import type { Timeline } from '../../core/timeline/timeline.ts';
+import { readWhole } from '../../core/timeline/export/read-whole.ts';
 import { writeChromeTrace } from '../../core/timeline/export/chrome-trace.ts';
 import { writeCsv } from '../../core/timeline/export/csv.ts';
 import {
@@ -242,7 +243,7 @@ export function* readForExport(
   const { isReport = false, isHistory = false } = formatOf(format);
   const isHeld = (filter?.fromUs ?? 0) > timeline.viewAfter(timeline.first - 1).atUs;
   // The checks of a report and of a history begin with the run.
-  return isHeld && !isReport && !isHistory ? timeline.copyHeld() : yield* timeline.readWhole();
+  return isHeld && !isReport && !isHistory ? timeline.copyHeld() : yield* readWhole(timeline);
 }
 
 /** Chooses the events of an export from the result of {@link readForExport}. */

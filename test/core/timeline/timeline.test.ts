@@ -3,6 +3,7 @@ import type { TimelineEvent } from '../../../src/core/timeline/events/event.ts';
 import { fold, initialView } from '../../../src/core/timeline/view/fold.ts';
 import { defaultRunConfig } from '../../../src/core/run/run.ts';
 import { MAX_EVENTS, Timeline } from '../../../src/core/timeline/timeline.ts';
+import * as packer from '../../../src/core/timeline/events/packed-events.ts';
 import { toPlainView } from './view/plain-view.ts';
 import { put } from './samples.ts';
 
@@ -96,11 +97,9 @@ describe('A timeline', () => {
     expect(timeline.dropped).toBeLessThan(batch + 8_192);
   });
 
-  it('returns the same events and views after it has packed them', async () => {
+  it('returns the same events and views after it has packed them', () => {
     const all = events(0, 40_000);
-    const timeline = new Timeline(defaultRunConfig);
-    // The timeline loads this, too.
-    await import('../../../src/core/timeline/events/packed-events.ts');
+    const timeline = new Timeline(defaultRunConfig, { getPacker: () => packer });
     for (let from = 0; from < all.length; from += 1_000) timeline.append(all.slice(from, from + 1_000));
     for (const index of [9_000, 4_095, 4_096, 5_000, 8_191, 8_192, 39_998]) {
       expect(timeline.at(index)).toEqual(all[index]);

@@ -3,6 +3,7 @@ import { finishSteps } from '../../../src/core/base/steps.ts';
 import { describeMissingTime, type ExportFilter } from '../../../src/core/timeline/export/excerpt.ts';
 import { restoreOwnTimes } from '../../../src/core/timeline/export/own-times.ts';
 import { Timeline } from '../../../src/core/timeline/timeline.ts';
+import { readWhole } from '../../../src/core/timeline/export/read-whole.ts';
 import {
   exportTimeline,
   type FormatName,
@@ -20,7 +21,7 @@ const played = narrateSteps(
 );
 const live = new Timeline(played.config, { maxEvents: 500, maxArchivedEvents: 20 });
 live.append(played.timeline.slice());
-const timeline = finishSteps(live.readWhole());
+const timeline = finishSteps(readWhole(live));
 const heldUs = live.archive.start.view.atUs;
 const sentence = describeMissingTime({ missingUntilUs: heldUs }) ?? '';
 

@@ -7,6 +7,7 @@ import { recordRun } from '../../../src/core/sim/simulator.ts';
 import type { ExportFilter } from '../../../src/core/timeline/export/excerpt.ts';
 import type { Provenance } from '../../../src/core/timeline/export/provenance.ts';
 import { Timeline } from '../../../src/core/timeline/timeline.ts';
+import { readWhole } from '../../../src/core/timeline/export/read-whole.ts';
 import { MAX_EPISODES } from '../../../src/play/narration/episodes/episodes.ts';
 import { LiveEpisodes } from '../../../src/play/narration/episodes/live-episodes.ts';
 import { exportTimeline } from '../../../src/play/reports/formats.ts';
@@ -190,7 +191,7 @@ describe('A real cluster beyond the limit of events', () => {
     'has all episodes of Timeline with an archive of %i, and says what covers only the later ones',
     (bound) => {
       const { timeline, listShown, write } = playReal(bound);
-      expect(finishSteps(timeline.readWhole()).dropped).toBeGreaterThan(0);
+      expect(finishSteps(readWhole(timeline)).dropped).toBeGreaterThan(0);
       for (const report of [write('html'), write('markdown')]) {
         expect(listHeadings(report)).toEqual(listShown());
         expect(report).toMatch(

@@ -1,3 +1,4 @@
+import type { GetPacker, Packer } from '../blocks/packer.ts';
 import type { TimelineEvent } from '../events/event.ts';
 import { fold } from '../view/fold.ts';
 import type { View } from '../view/view.ts';
@@ -7,9 +8,6 @@ import { HeartbeatFilter, type IndexedEvent } from './heartbeat-filter.ts';
 export const MAX_ARCHIVED_EVENTS = 1_000_000;
 
 const MAX_PART_EVENTS = 4_096;
-
-/** Takes events, and returns a function that gives them back. They need less memory meanwhile. */
-export type Pack = (events: readonly TimelineEvent[]) => () => readonly TimelineEvent[];
 
 /** Kept events in the order of their indexes. A heartbeat that was kept late can belong among the events of earlier parts. */
 interface Part {
@@ -28,16 +26,16 @@ export interface ArchiveStart {
 export class Archive {
   readonly #maxEvents: number;
   readonly #partEvents: number;
-  readonly #pack: Pack;
+  readonly #getPacker: GetPacker | undefined;
   readonly #filter = new HeartbeatFilter((kept) => this.#open.push(kept));
   #parts: readonly Part[] = [];
   #open: IndexedEvent[] = [];
   #packedCount = 0;
   #start: ArchiveStart;
 
-  constructor(start: ArchiveStart, pack: Pack, maxEvents = MAX_ARCHIVED_EVENTS) {
+  constructor(start: ArchiveStart, getPacker?: GetPacker, maxEvents = MAX_ARCHIVED_EVENTS) {
     this.#start = start;
-    this.#pack = pack;
+    this.#getPacker = getPacker;
     this.#maxEvents = maxEvents;
     this.#partEvents = Math.min(MAX_PART_EVENTS, Math.ceil(maxEvents / 2));
   }
@@ -58,14 +56,14 @@ export class Archive {
     const full = this.#open.sort(compareIndexes);
     this.#open = [];
     this.#packedCount += full.length;
-    this.#parts = [...this.#parts, partOf(full, this.#pack)];
+    this.#parts = [...this.#parts, partOf(full, this.#getPacker?.())];
     while (this.#packedCount > this.#maxEvents) this.#dropOldest();
   }
 
   /** The events from that index on, in their order and in batches. Later changes of the archive do not affect them. */
   read(fromIndex = 0): Generator<readonly IndexedEvent[], void, void> {
     const rest = [...this.#open, ...this.#filter.listUndecided()].sort(compareIndexes);
-    const parts = [...this.#parts, partOf(rest, (events) => () => events)];
+    const parts = [...this.#parts, partOf(rest)];
     return mergeParts(parts, Math.max(fromIndex, this.#start.index));
   }
 
@@ -81,8 +79,11 @@ export class Archive {
   }
 }
 
-function partOf(sorted: readonly IndexedEvent[], pack: Pack): Part {
-  return { indexes: Float64Array.from(sorted, ({ index }) => index), unpack: pack(sorted.map(({ timed }) => timed)) };
+function partOf(sorted: readonly IndexedEvent[], packer?: Packer): Part {
+  const events = sorted.map(({ timed }) => timed);
+  // Bound, because a closure would keep the events alive.
+  const unpack = packer?.unpackEvents.bind(undefined, packer.packEvents(events)) ?? (() => events);
+  return { indexes: Float64Array.from(sorted, ({ index }) => index), unpack };
 }
 
 function eventsFrom({ indexes, unpack }: Part, fromIndex: number): readonly IndexedEvent[] {

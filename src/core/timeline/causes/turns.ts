@@ -1,6 +1,7 @@
 import type { NodeId } from '../../raft/types.ts';
 import type { TurnCause, TurnRecord } from '../events/turn-record.ts';
 import type { Timeline } from '../timeline.ts';
+import { findBusy } from './busy-events.ts';
 
 /** The events with which a node reacts to its inputs: from the index `from` up to but not including `to`. */
 export interface Turn {
@@ -68,6 +69,6 @@ export function findCausingTurn(timeline: Timeline, index: number, cause: TurnCa
  * changed nothing.
  */
 export function findTurn(timeline: Timeline, node: NodeId, start: number, direction: -1 | 1): Turn | undefined {
-  const index = timeline.findBusy(node, start, direction);
+  const index = findBusy(timeline, node, start, direction);
   return index === undefined ? undefined : turnAt(timeline, index);
 }

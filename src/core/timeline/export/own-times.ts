@@ -2,7 +2,7 @@ import { EventMerge } from '../events/event-merge.ts';
 import type { TimelineEvent } from '../events/event.ts';
 import { ContactTracker } from '../outages/contact-tracker.ts';
 import { LOOK_AHEAD_US, orderByOwnTimes } from '../outages/own-order.ts';
-import type { Timeline } from '../timeline.ts';
+import { Timeline } from '../timeline.ts';
 
 const STEP_EVENTS = 2_000;
 
@@ -12,8 +12,9 @@ const STEP_EVENTS = 2_000;
  */
 export function* restoreOwnTimes(timeline: Timeline): Generator<undefined, Timeline, void> {
   if (!timeline.hasMovedEvents) return timeline;
-  const before = timeline.viewAfter(timeline.first - 1);
-  const restored = timeline.withoutEvents();
+  const { config, maxEvents, thinnedUntilUs, first } = timeline;
+  const before = timeline.viewAfter(first - 1);
+  const restored = new Timeline(config, { maxEvents, thinnedUntilUs, start: { index: first, view: before } });
   const ordered = orderByOwnTimes(timeline.slice(), before.atUs);
   const merge = new EventMerge();
   const contact = ContactTracker.after(before);

@@ -8,7 +8,8 @@ import { type FileContent, readContent } from '../../../core/check/traces/read-c
 import type { ReadOptions } from '../../../core/check/traces/trace.ts';
 import type { ReadRun } from '../../../core/run-input/run-file.ts';
 import { huesByNumber, noTermHues } from '../../../core/timeline/view/term-hues.ts';
-import { Timeline } from '../../../core/timeline/timeline.ts';
+import type { Timeline } from '../../../core/timeline/timeline.ts';
+import { createTimeline } from '../create-timeline.ts';
 import type { ClusterControl } from '../cluster-control.ts';
 import { ClusterError } from '../cluster-error.ts';
 import { runJob } from '../jobs/run-jobs.ts';
@@ -124,7 +125,7 @@ export async function readOpenedFile(file: File, options: ReadOptions = {}): Pro
     if (content.type === 'trace') {
       const { config, origin, termHues = [] } = content.trace;
       const byTerm = noTermHues.byTerm.concat(termHues.map(([term, hue]): [number, number] => [term, hue]));
-      const timeline = new Timeline(config, {
+      const timeline = createTimeline(config, {
         termHues: { ...(origin === 'real' ? huesByNumber : noTermHues), byTerm },
       });
       recorded = { timeline, cluster: new RecordedCluster(file.name, content.trace, timeline) };

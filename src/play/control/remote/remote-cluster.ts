@@ -3,7 +3,8 @@ import type { Action } from '../../../core/run/action.ts';
 import { type ActorId, type TimelineEvent, withoutRecord } from '../../../core/timeline/events/event.ts';
 import { type Breakpoint, describeBreakpoint } from '../breakpoint.ts';
 import type { Run } from '../../../core/run/run.ts';
-import { Timeline } from '../../../core/timeline/timeline.ts';
+import type { Timeline } from '../../../core/timeline/timeline.ts';
+import { createTimeline } from '../create-timeline.ts';
 import { inverseOf } from '../../../core/run/inverse.ts';
 import type { View } from '../../../core/timeline/view/view.ts';
 import type { World } from '../../../core/run/world.ts';
@@ -438,7 +439,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     const { nowUs, frames, members, random, link, seats } = this.#options;
     const feed = this.#feed;
     const { restored, claimed } = feed.continued ?? {};
-    const timeline = restored?.timeline ?? new Timeline(introduction.config, { termHues: huesByNumber });
+    const timeline = restored?.timeline ?? createTimeline(introduction.config, { termHues: huesByNumber });
     const { config } = timeline;
     const sinceUs = (): number => nowUs() - this.#nodes.startedUs;
     const view = new RemoteView({

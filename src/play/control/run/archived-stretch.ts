@@ -1,5 +1,6 @@
 import type { TimelineEvent } from '../../../core/timeline/events/event.ts';
-import { type Moment, Timeline } from '../../../core/timeline/timeline.ts';
+import type { Moment, Timeline } from '../../../core/timeline/timeline.ts';
+import { createTimeline } from '../create-timeline.ts';
 import { fold } from '../../../core/timeline/view/fold.ts';
 import type { IndexedEvent } from '../../../core/timeline/archive/heartbeat-filter.ts';
 
@@ -27,7 +28,7 @@ export function* readArchivedStretch(live: Timeline, wanted: Moment): Generator<
     const earlier = batch.filter(({ index }) => index < from).map(({ timed }) => timed);
     view = fold(view, earlier);
     if (earlier.length < batch.length) {
-      stretch ??= new Timeline(live.config, { start: { index: from, view: { ...view, eventCount: from } } });
+      stretch ??= createTimeline(live.config, { start: { index: from, view: { ...view, eventCount: from } } });
       stretch.append(fillGaps(stretch, batch.slice(earlier.length), to));
       if (stretch.length >= to) break;
     }

@@ -1,7 +1,8 @@
 import { replayInSlices } from './simulated-engine.ts';
 import { Simulator } from '../../../core/sim/simulator.ts';
 import type { Run } from '../../../core/run/run.ts';
-import { type Moment, Timeline } from '../../../core/timeline/timeline.ts';
+import type { Moment, Timeline } from '../../../core/timeline/timeline.ts';
+import { createTimeline } from '../create-timeline.ts';
 
 /** How many events after the wanted one are played too, so that a person can go on from there. */
 const EVENTS_AHEAD = 50_000;
@@ -20,7 +21,7 @@ export class OlderEvents {
 
   constructor({ seed, config }: Run) {
     this.#simulator = new Simulator({ seed, config, recordsTurns: true });
-    this.timeline = new Timeline(config);
+    this.timeline = createTimeline(config);
   }
 
   /** Returns false if the wanted event is dropped here too. */

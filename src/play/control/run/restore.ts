@@ -4,7 +4,9 @@ import { Simulator } from '../../../core/sim/simulator.ts';
 import { isByMachine, type TimedAction } from '../../../core/run/action.ts';
 import type { TimelineEvent } from '../../../core/timeline/events/event.ts';
 import { MAX_RUN_US, type Run, RUN_TIME_LIMIT } from '../../../core/run/run.ts';
-import { MAX_EVENTS, Timeline } from '../../../core/timeline/timeline.ts';
+import { MAX_EVENTS, type Timeline } from '../../../core/timeline/timeline.ts';
+import { requestsOf } from '../../../core/timeline/request-queries/requests-of.ts';
+import { createTimeline } from '../create-timeline.ts';
 import { smallestLatencyUs, type World } from '../../../core/run/world.ts';
 import type { Resume } from '../workers/worker-engine.ts';
 import type { Engine, EventCounter, RestoredRun, SubstituteRun } from './engine.ts';
@@ -95,7 +97,9 @@ export async function restoreCluster(
 ): Promise<RestoredRun> {
   const { run, remark } = withPlausibleClock(saved.run, lastWrites, earliestUs);
   const simulator = new Simulator({ seed: run.seed, config: run.config, recordsTurns: true });
-  const timeline = new Timeline(run.config);
+  const timeline = createTimeline(run.config);
+  // At once, because a long replay drops its first events within moments.
+  requestsOf(timeline);
   const running = await replayToPowerFailure(run, lastWrites, simulator, timeline, options);
   const { world, nowUs, clientIncarnation, waiting } = simulator.saveState();
   const begun = new Set([...simulator.disks].filter(([, disk]) => disk.lastWriteUs >= 0).map(([node]) => node));

@@ -2,7 +2,7 @@ import { errorMessage } from '../../../core/base/errors.ts';
 import type { NodeId } from '../../../core/raft/types.ts';
 import { type Breakpoint, describeBreakpoint } from '../breakpoint.ts';
 import type { RunConfig } from '../../../core/run/run.ts';
-import { Timeline } from '../../../core/timeline/timeline.ts';
+import { createTimeline } from '../create-timeline.ts';
 import type { BusyProgress, ClockStatus, ClockTask, MissingRun } from '../clock-status.ts';
 import type { ClusterNoticeCause, ClusterUpdate } from '../cluster-update.ts';
 import { ActionLog } from './action-log.ts';
@@ -168,7 +168,7 @@ export class RunLoop {
       cluster,
       engine: this.options.createEngine(seed, config, cluster),
       actionLog: new ActionLog(seed, config),
-      timeline: new Timeline(config),
+      timeline: createTimeline(config),
       replay: recording && new Replay(recording),
     };
   }

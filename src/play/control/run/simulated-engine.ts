@@ -4,7 +4,8 @@ import type { TimelineEvent } from '../../../core/timeline/events/event.ts';
 import type { World } from '../../../core/run/world.ts';
 import { type Engine, type Progress, yieldToEventLoop } from './engine.ts';
 import { defaultRunConfig, type Run, type RunConfig } from '../../../core/run/run.ts';
-import { MAX_EVENTS, Timeline } from '../../../core/timeline/timeline.ts';
+import { MAX_EVENTS, type Timeline } from '../../../core/timeline/timeline.ts';
+import { createTimeline } from '../create-timeline.ts';
 import type { ClusterControl } from '../cluster-control.ts';
 import { type FrameSource, noFrames } from './clock.ts';
 import { EngineCluster } from './engine-cluster.ts';
@@ -94,7 +95,7 @@ export async function playRunAround(
   aroundUs: number,
   { signal, onProgress }: { readonly signal: AbortSignal; readonly onProgress: (share: number) => void },
 ): Promise<{ readonly timeline: Timeline; readonly untilUs: number } | undefined> {
-  const timeline = new Timeline(run.config);
+  const timeline = createTimeline(run.config);
   let eventsAfter = 0;
   try {
     await replayInSlices(

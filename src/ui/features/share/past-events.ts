@@ -1,5 +1,6 @@
 import { secondsOf } from '../../../core/base/text.ts';
 import type { Timeline } from '../../../core/timeline/timeline.ts';
+import { readWhole } from '../../../core/timeline/export/read-whole.ts';
 import { LACKS_HEARTBEATS } from '../../../play/control/run/find-older.ts';
 import { PastReader } from '../../../play/control/run/past-reader.ts';
 import type { Playground } from '../../state/store.ts';
@@ -37,7 +38,7 @@ export class PastEvents {
     if (cursor !== undefined && (timeline === playground.liveTimeline || timeline.view.atUs > toUs)) {
       return { shown: { ...playground, timeline }, remark };
     }
-    this.#whole ??= finishInSlices(playground.liveTimeline.readWhole());
+    this.#whole ??= finishInSlices(readWhole(playground.liveTimeline));
     const whole = await this.#whole;
     const isMissing = whole.indexAt(fromUs) < whole.first && whole.first > 0;
     return { shown: { ...playground, timeline: whole }, remark: isMissing ? describeStart(whole) : LACKS_HEARTBEATS };

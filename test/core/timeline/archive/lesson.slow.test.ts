@@ -8,6 +8,8 @@ import { playInParts } from '../../../../src/core/sim/simulator.ts';
 import type { Action } from '../../../../src/core/run/action.ts';
 import { defaultRunConfig, type Run, RUN_VERSION } from '../../../../src/core/run/run.ts';
 import { Timeline } from '../../../../src/core/timeline/timeline.ts';
+import * as packer from '../../../../src/core/timeline/events/packed-events.ts';
+import { readWhole } from '../../../../src/core/timeline/export/read-whole.ts';
 import { exportTimeline, type FormatName } from '../../../../src/play/reports/formats.ts';
 
 const MINUTES = 90;
@@ -44,14 +46,14 @@ it(
   { timeout: 1_800_000 },
   async () => {
     const startBytes = measureHeapBytes();
-    const live = new Timeline(run.config);
+    const live = new Timeline(run.config, { getPacker: () => packer });
     for (const part of playInParts(run, { recordsTurns: true })) {
       live.append(part);
-      // The packer loads meanwhile, and weak references end.
+      // Weak references end meanwhile.
       await new Promise(setImmediate);
     }
     const heapBytes = measureHeapBytes() - startBytes;
-    const whole = finishSteps(live.readWhole());
+    const whole = finishSteps(readWhole(live));
     const checked = finishSteps(checkTimeline(whole, {}));
     const write = (format: FormatName): Buffer =>
       Buffer.concat(

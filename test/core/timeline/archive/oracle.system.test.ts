@@ -13,6 +13,8 @@ import { excerptOf } from '../../../../src/core/timeline/export/excerpt.ts';
 import { ContactTracker } from '../../../../src/core/timeline/outages/contact-tracker.ts';
 import type { Run } from '../../../../src/core/run/run.ts';
 import { findMoment, Timeline } from '../../../../src/core/timeline/timeline.ts';
+import * as packer from '../../../../src/core/timeline/events/packed-events.ts';
+import { readWhole } from '../../../../src/core/timeline/export/read-whole.ts';
 import { isNoise } from '../../../../src/core/timeline/view/step.ts';
 import { LiveEpisodes } from '../../../../src/play/narration/episodes/live-episodes.ts';
 import { exportTimeline, prepareExport, readForExport } from '../../../../src/play/reports/formats.ts';
@@ -39,13 +41,13 @@ function stretch(run: Run, factor = 3): Run {
 }
 
 function timelineOf({ config }: Run, events: readonly TimelineEvent[], maxEvents = Number.MAX_SAFE_INTEGER): Timeline {
-  const timeline = new Timeline(config, { maxEvents });
+  const timeline = new Timeline(config, { maxEvents, getPacker: () => packer });
   timeline.append(events);
   return timeline;
 }
 
 function tellReport(live: Timeline, { seed, untilUs }: Run, origin: RunOrigin): object {
-  const whole = finishSteps(live.readWhole());
+  const whole = finishSteps(readWhole(live));
   const checked = finishSteps(checkTimeline(whole, origin));
   const excerpt = excerptOf(whole, {}, { seed, untilUs, checked, provenance: provenanceOf(origin) });
   const { title, facts, caveat, episodes, moves } = finishSteps(createReport(excerpt));
@@ -73,7 +75,7 @@ async function expectSameAsUnbounded(run: Run): Promise<void> {
     JSON.stringify(
       timeline.slice().filter(({ event }) => !isNoise(event, undefined) || event.type === 'lease-extended'),
     );
-  expect(history(finishSteps(tiny.readWhole())) === history(all)).toBe(true);
+  expect(history(finishSteps(readWhole(tiny))) === history(all)).toBe(true);
   expect(tellEpisodes(tiny)).toEqual(tellEpisodes(all));
   expect(tellReport(tiny, run, {})).toEqual(tellReport(all, run, {}));
   expect(await checkExport(tiny, run.seed)).toEqual(await checkExport(all, run.seed));

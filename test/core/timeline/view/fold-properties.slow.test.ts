@@ -6,6 +6,7 @@ import { fold, initialView } from '../../../../src/core/timeline/view/fold.ts';
 import { isFlying } from './is-flying.ts';
 import { defaultRunConfig, type Run } from '../../../../src/core/run/run.ts';
 import { Timeline } from '../../../../src/core/timeline/timeline.ts';
+import * as packer from '../../../../src/core/timeline/events/packed-events.ts';
 import type { NodeView, View } from '../../../../src/core/timeline/view/view.ts';
 import { anyRun, withChangedMessages, withLies } from '../../../support/random-run.ts';
 import { scaled } from '../../../support/scale.ts';
@@ -158,7 +159,7 @@ describe('The fold of a random run', () => {
         fc.array(fc.double({ min: 0, max: 1, noNaN: true }), { minLength: 1, maxLength: 4 }),
         (run, maxEvents, batch, looks) => {
           const events = playRun(run);
-          const timeline = new Timeline(run.config, { maxEvents });
+          const timeline = new Timeline(run.config, { maxEvents, getPacker: () => packer });
           for (let from = 0; from < events.length; from += batch) timeline.append(events.slice(from, from + batch));
           expect(timeline.length).toBe(events.length);
           expect(timeline.length - timeline.first).toBeLessThanOrEqual(maxEvents);

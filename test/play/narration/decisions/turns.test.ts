@@ -7,7 +7,9 @@ import { findMainTurn } from '../../../../src/play/narration/decisions/shown-tur
 import { findTurn, turnAt } from '../../../../src/core/timeline/causes/turns.ts';
 import { Simulator } from '../../../../src/core/sim/simulator.ts';
 import { defaultRunConfig, type RunConfig } from '../../../../src/core/run/run.ts';
-import type { Timeline } from '../../../../src/core/timeline/timeline.ts';
+import { Timeline } from '../../../../src/core/timeline/timeline.ts';
+import { findBusy, findIdlePart } from '../../../../src/core/timeline/causes/busy-events.ts';
+import * as packer from '../../../../src/core/timeline/events/packed-events.ts';
 import { listTurns, timelineOf } from './list-turns.ts';
 import { transcribe } from './transcribe.ts';
 
@@ -33,10 +35,10 @@ it('both arrows visit the same turns, and skip idle heartbeats and finished writ
   expect(listTurns(timeline, 'n2', -1).reverse()).toEqual(turns);
 });
 
-it('finds the turns on both sides of packed parts with idle heartbeats, without reading those', async () => {
-  const { timeline, simulator } = elect();
-  // The timeline loads this, too.
-  await import('../../../../src/core/timeline/events/packed-events.ts');
+it('finds the turns on both sides of packed parts with idle heartbeats, without reading those', () => {
+  const { timeline: elected, simulator } = elect();
+  const timeline = new Timeline(elected.config, { getPacker: () => packer });
+  timeline.append(elected.slice());
   const earlier = findTurn(timeline, 'n2', timeline.length, -1);
   const heartbeats = timeline.slice(timeline.length - 100);
   const idleUntil = (length: number, atUs: number): void => {
@@ -50,16 +52,16 @@ it('finds the turns on both sides of packed parts with idle heartbeats, without 
   simulator.act({ type: 'time-out-now', node: 'n2' });
   timeline.append(simulator.takeEvents());
   idleUntil(11 * 4_096, 3_000_000);
-  expect(timeline.findIdlePart(start - 1, 'n2')).toEqual({ first: 2 * 4_096, last: start - 1 });
-  expect(timeline.findIdlePart(start + 4_096, 'n2')).toBeDefined();
+  expect(findIdlePart(timeline, start - 1, 'n2')).toEqual({ first: 2 * 4_096, last: start - 1 });
+  expect(findIdlePart(timeline, start + 4_096, 'n2')).toBeDefined();
   expect(turnAt(timeline, start - 1)).toBeUndefined();
   expect(findTurn(timeline, 'n2', start - 1, -1)).toEqual(earlier);
   expect(findTurn(timeline, 'n2', timeline.length, -1)?.from).toBe(start);
   expect(findTurn(timeline, 'n2', 5_000, 1)?.from).toBe(start);
   // Each read of a packed part first asks whether its events are still there.
   const read = vi.spyOn(WeakRef.prototype, 'deref');
-  expect(timeline.findBusy('n2', 5_000, 1)).toBe(start);
-  expect(timeline.at(timeline.findBusy('n2', timeline.length, -1) ?? NaN)?.atUs).toBe(2_000_000);
+  expect(findBusy(timeline, 'n2', 5_000, 1)).toBe(start);
+  expect(timeline.at(findBusy(timeline, 'n2', timeline.length, -1) ?? NaN)?.atUs).toBe(2_000_000);
   expect(read).not.toHaveBeenCalled();
   expect(timeline.slice(start, start + 4_096)).toHaveLength(4_096);
   expect(read).toHaveBeenCalled();

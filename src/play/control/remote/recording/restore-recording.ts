@@ -1,7 +1,8 @@
 import type { IndexedEvent } from '../../../../core/timeline/archive/heartbeat-filter.ts';
 import type { ActorId } from '../../../../core/timeline/events/event.ts';
 import { LiveOutages } from '../../../../core/timeline/outages/live-outages.ts';
-import { Timeline } from '../../../../core/timeline/timeline.ts';
+import type { Timeline } from '../../../../core/timeline/timeline.ts';
+import { createTimeline } from '../../create-timeline.ts';
 import { huesByNumber } from '../../../../core/timeline/view/term-hues.ts';
 import { finishInSlices } from '../../run/time-slices.ts';
 import { findHoles, listExpectedParts, markHoles } from './holes.ts';
@@ -61,8 +62,7 @@ function* restoreRecording(
   const holes = findHoles(partRanges, parts);
   const all = markHoles(indexed, holes, head.config);
 
-  const timeline = new Timeline(head.config, { termHues: huesByNumber });
-  timeline.thinnedUntilUs = head.thinnedUntilUs;
+  const timeline = createTimeline(head.config, { termHues: huesByNumber, thinnedUntilUs: head.thinnedUntilUs });
   const outages = new LiveOutages(head.config);
   const requestIds = new Set<string>();
   const openRequests = new Map<string, ActorId>();
