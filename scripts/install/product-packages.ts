@@ -16,7 +16,6 @@ const tools = [
   'jsqr',
   'knip',
   'mermaid',
-  'modern-gif',
   'oxlint',
   'oxlint-tsgolint',
   'playwright-core',

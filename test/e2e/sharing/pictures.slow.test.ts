@@ -1,4 +1,3 @@
-import { decode, decodeFrame } from 'modern-gif';
 import type { Page } from 'playwright-core';
 import UPNG from 'upng-js';
 import { afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
@@ -128,12 +127,26 @@ describe('A saved picture', () => {
     // A tenth of real time, with 60 ms for each frame.
     await dialog.getByLabel('From').fill(String((nowUs / 1_000 - 63) / 1_000));
     await dialog.getByLabel('To (s)').fill(String(nowUs / 1e6));
-    const source = new Uint8Array(await saveShared(dialog));
-    const gif = decode(source);
-    expect([gif.width, gif.height]).toEqual([880, 572]);
-    expect(gif.frames.length).toBe(11);
-    const [first, last] = [0, 10].map((frame) => decodeFrame(source, frame, gif).data);
-    expect(first?.some((byte, place) => byte !== last?.[place])).toBe(true);
+    const gif = await page.evaluate(
+      async (data) => {
+        const decoder = new ImageDecoder({ type: 'image/gif', data });
+        const readFrame = async (frameIndex: number): Promise<ImageData | undefined> => {
+          const { image } = await decoder.decode({ frameIndex });
+          const context = new OffscreenCanvas(image.displayWidth, image.displayHeight).getContext('2d');
+          context?.drawImage(image, 0, 0);
+          image.close();
+          return context?.getImageData(0, 0, context.canvas.width, context.canvas.height);
+        };
+        const [first, last] = [await readFrame(0), await readFrame(10)];
+        return {
+          size: [first?.width, first?.height],
+          frameCount: decoder.tracks.selectedTrack?.frameCount,
+          isMoving: first?.data.some((byte, place) => byte !== last?.data[place]),
+        };
+      },
+      new Uint8Array(await saveShared(dialog)),
+    );
+    expect(gif).toEqual({ size: [880, 572], frameCount: 11, isMoving: true });
   });
 
   it('of an early time is the same after the page has dropped its events', async () => {

@@ -1,4 +1,5 @@
 // Types for the parts of gifenc that animate.ts uses. The package has none.
+// modern-gif is newer, but took 2.5 times as long for a file that was two fifths larger.
 declare module 'gifenc' {
   type Palette = number[][];
   interface FrameOptions {
