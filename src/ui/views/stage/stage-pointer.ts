@@ -194,7 +194,10 @@ export function useStagePointer({
       select(target);
       onMenu({ target, at: { x: event.clientX, y: event.clientY } });
     },
-    onBlur: leave,
+    /** A press on a node moves the focus too. Its tooltip ends with the click, so that the stage is drawn once. */
+    onBlur(): void {
+      if (over?.isByKey === true) leave();
+    },
     onFocus(event: FocusEvent<HTMLDivElement>): void {
       const node = event.target.getAttribute('data-node');
       if (node === null || isFocusByPointer()) return;

@@ -1,7 +1,7 @@
 import { HoverCard } from 'radix-ui';
-import { useState } from 'react';
+import { useEffect, useState } from 'react';
 import { describeMessage } from '../../../core/timeline/describe/describe-message.ts';
-import type { View } from '../../../core/timeline/view/view.ts';
+import type { MessageView, View } from '../../../core/timeline/view/view.ts';
 import { usePlayground, usePlaygroundStore, useThrottledSelector } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
 import { CarriedChanges } from '../carried-changes.tsx';
@@ -29,6 +29,8 @@ interface TooltipProps {
 const GAP = 14;
 /** A narrower stage has no room for a tooltip beside a node. */
 const MIN_WIDTH_FOR_SIDES = 580;
+/** A pointer that passes by or clicks sooner gets no tooltip, and does not wait for its drawing. Real milliseconds. */
+const TOOLTIP_DELAY_MS = 350;
 
 /** Explains the target under the pointer. */
 export function StageTooltip({ pointed, ...props }: TooltipProps & { readonly pointed: Pointed | undefined }) {
@@ -42,7 +44,17 @@ function Tooltip({ target, at, isByKey = false, layout, isGuided, onClose }: Poi
   const [firstText, setFirstText] = useState('');
   const text = usePlayground((playground) => (firstText === '' ? selectText(playground) : firstText));
   if (text !== firstText) setFirstText(text);
-  if (text === '') return null;
+  const store = usePlaygroundStore();
+  // The fields stay after the arrival of the message, like the text above them.
+  const [message] = useState(() =>
+    target.type === 'message' ? store.getState().view.messages.get(target.messageId) : undefined,
+  );
+  const [isDue, setDue] = useState(isByKey);
+  useEffect(() => {
+    const timer = setTimeout(() => setDue(true), TOOLTIP_DELAY_MS);
+    return () => clearTimeout(timer);
+  }, []);
+  if (text === '' || !isDue) return null;
   const node = target.type === 'node' ? layout.places.get(target.node) : undefined;
   const { x, y } = node ?? at;
   const reach = GAP + (node ? layout.nodeRadius : 0);
@@ -69,7 +81,7 @@ function Tooltip({ target, at, isByKey = false, layout, isGuided, onClose }: Poi
           onEscapeKeyDown={onClose}
         >
           <Explanation selectText={selectText} firstText={text} />
-          {!isGuided && target.type === 'message' && <PointedFields messageId={target.messageId} />}
+          {!isGuided && message !== undefined && <PointedFields {...message} />}
           {!isGuided && <ClickHint key={String(isByKey)} target={target} isByKey={isByKey} />}
         </HoverCard.Content>
       </HoverCard.Portal>
@@ -99,17 +111,12 @@ function Explanation({ selectText, firstText }: ExplanationProps) {
   );
 }
 
-/** The fields stay after the arrival of the message, like the text above them. */
-function PointedFields({ messageId }: { readonly messageId: string }) {
-  const store = usePlaygroundStore();
-  const [found] = useState(() => store.getState().view.messages.get(messageId));
+function PointedFields({ from, message }: MessageView) {
   return (
-    found && (
-      <>
-        <CarriedChanges message={found.message} />
-        <MessageFields from={found.from} message={found.message} />
-      </>
-    )
+    <>
+      <CarriedChanges message={message} />
+      <MessageFields from={from} message={message} />
+    </>
   );
 }
 
