@@ -31,7 +31,7 @@ export interface PlaygroundContextValue {
 
 export const PlaygroundContext = createContext<PlaygroundContextValue | undefined>(undefined);
 
-function usePlaygroundContext(): PlaygroundContextValue {
+export function usePlaygroundContext(): PlaygroundContextValue {
   const context = useContext(PlaygroundContext);
   if (context === undefined) throw new Error('This component needs a PlaygroundContext above it.');
   return context;

@@ -16,7 +16,7 @@ import type { Label } from './labels.ts';
 import type { Mark } from './marks.ts';
 import { type Lanes, layOutLanes, TALL_PX } from './lanes.ts';
 import { foldLanes, forgetWidths, type Palette, type Pen, readPalette, scaleOf, Targets } from './pen.ts';
-import { hasStayedQuiet } from './quiet-run.ts';
+import { hasStayedQuiet } from '../quiet-run.ts';
 import { followEnd, isPartial, isZoomed, type TimeWindow, type TimeWindowStore } from './time-window.ts';
 import { listenToGestures } from './zoom-gestures.ts';
 import { spacingOf, toSpaced } from '../../../core/timeline/view/spacing.ts';

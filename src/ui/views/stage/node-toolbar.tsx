@@ -15,10 +15,9 @@ import type { Point, StageLayout } from './geometry.ts';
 import { hasStoppedTimers } from '../../../core/run/world.ts';
 
 interface NodeToolbarProps {
-  readonly node: NodeId;
   readonly layout: StageLayout;
   /** Opens the menu of the node at that place of the window. Undefined on a stage without menus, which ignores letters. */
-  readonly onMore: ((at: Point) => void) | undefined;
+  readonly onMore: ((node: NodeId, at: Point) => void) | undefined;
   readonly onMessages: (node: NodeId) => void;
   /** `isByKey`: the focus should return to the node. */
   readonly onClose: (isByKey: boolean) => void;
@@ -34,8 +33,19 @@ const icons = {
   Reconnect: Bandage,
 };
 
+/** Is there before a node is selected, so that the first click does not wait for its code. */
+export function NodeToolbar({ node, ...props }: NodeToolbarProps & { readonly node: NodeId | undefined }): ReactNode {
+  return node !== undefined && <OpenToolbar node={node} {...props} />;
+}
+
 /** The most common actions on a node, at the node. It closes after an action, so that Kill does not become Revive under the pointer. */
-export function NodeToolbar({ node, layout, onMore, onMessages, onClose }: NodeToolbarProps): ReactNode {
+function OpenToolbar({
+  node,
+  layout,
+  onMore,
+  onMessages,
+  onClose,
+}: NodeToolbarProps & { readonly node: NodeId }): ReactNode {
   const actions = useActions();
   const onLetter = useNodeLetters(onMessages, () => onClose(true));
   const world = usePlayground(({ view }) => view.world);
@@ -85,7 +95,7 @@ export function NodeToolbar({ node, layout, onMore, onMessages, onClose }: NodeT
               aria-haspopup="menu"
               onClick={({ currentTarget }) => {
                 const { left, top } = currentTarget.getBoundingClientRect();
-                onMore({ x: left, y: top });
+                onMore(node, { x: left, y: top });
               }}
             />
           </Toolbar.Button>

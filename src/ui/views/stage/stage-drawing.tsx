@@ -8,6 +8,7 @@ import { ChangedLinks, GesturePreview } from './gestures/gesture-preview.tsx';
 import type { Plan } from './gestures/plan-drag.ts';
 import type { Carry } from './gestures/read-pointer.ts';
 import { useDragPlan } from './gestures/use-drag-plan.ts';
+import { IdlePace } from './idle-pace.tsx';
 import type { FindMarks } from './motion-layer.ts';
 import { NetworkLayer } from './network-layer.tsx';
 import { NodeLayer } from './node-layer.tsx';
@@ -62,7 +63,7 @@ export function StageDrawing({ layout, zoom, mode, map, onArrange }: StageDrawin
   const marksRef = useRef<FindMarks>(null);
   const marks: FindMarks = () => marksRef.current?.() ?? [];
   const [tabStop, setTabStop] = useState<NodeId>('n1');
-  const { menu, setMenu, openMenu } = useMenu();
+  const { menu, setMenu, openMenu, closeMenu } = useMenu();
   const cutting = usePlayground((playground) => playground.cutting);
   const { selected, closeToolbar } = useSelectedNode(area);
   const hasWaiting = usePlayground(showsWaiting);
@@ -89,11 +90,6 @@ export function StageDrawing({ layout, zoom, mode, map, onArrange }: StageDrawin
     setMenu({ target, at: { x: left + place.x * zoom + 16, y: top + place.y * zoom + 16 } });
   };
   const keys = useNodeKeys(setTabStop, chooseNode);
-  const closeMenu = (): void => {
-    setMenu(undefined);
-    // The highlight marks the target of the menu.
-    actions.select(undefined);
-  };
   const { over, drag, handlers, endHover } = useStagePointer({
     area,
     surface: { layout, kind: mode !== 'free' ? 'fixed' : map ? 'map' : 'ring', isCutting: cutting !== undefined },
@@ -143,12 +139,14 @@ export function StageDrawing({ layout, zoom, mode, map, onArrange }: StageDrawin
         <Moments layout={layout} />
         <canvas ref={canvas} className="messages" aria-hidden="true" />
         <MotionLayer layout={moved} canvas={canvas} zoom={zoom} marksRef={marksRef} />
-        <NodeLayer
-          hasClients={hasClients && map === undefined}
-          layout={layout}
-          tabStop={layout.places.has(tabStop) ? tabStop : (layout.nodes[0]?.id ?? '')}
-          picked={picked ?? cutting}
-        />
+        <IdlePace>
+          <NodeLayer
+            hasClients={hasClients && map === undefined}
+            layout={layout}
+            tabStop={layout.places.has(tabStop) ? tabStop : (layout.nodes[0]?.id ?? '')}
+            picked={picked ?? cutting}
+          />
+        </IdlePace>
         {map?.renderSigns(carried, setMenu)}
         {mode !== 'embedded' && (
           <StageTooltip
@@ -166,15 +164,16 @@ export function StageDrawing({ layout, zoom, mode, map, onArrange }: StageDrawin
       {previewed && plan && <GesturePreview drag={previewed} plan={plan} layout={layout} moved={moved} />}
       {/* Beside the stage, because the stage would otherwise handle their keys and clicks. */}
       {hasWaiting && <WaitingLayer isNeeded layout={layout} zoom={zoom} mode={mode} onMenu={setMenu} />}
-      {hasToolbar && (
+      {!isGuided && (
         <NodeToolbar
-          isNeeded
-          node={selected}
+          load="later"
+          isNeeded={hasToolbar}
+          node={hasToolbar ? selected : undefined}
           layout={enlarged}
           onClose={closeToolbar}
           onFailed={() => closeToolbar(false)}
           onMessages={openMessages}
-          onMore={mode === 'free' ? (at) => setMenu({ target: { type: 'node', node: selected }, at }) : undefined}
+          onMore={mode === 'free' ? (node, at) => setMenu({ target: { type: 'node', node }, at }) : undefined}
         />
       )}
       <StageMenu
@@ -221,12 +220,18 @@ function useSelectedNode(area: RefObject<HTMLElement | null>) {
 
 /** The open menu, also as a ref for the handlers of a menu that has closed. */
 function useMenu() {
+  const actions = useActions();
   const [menu, setMenu] = useState<MenuRequest>();
   const openMenu = useRef<MenuRequest>(undefined);
   useEffect(() => {
     openMenu.current = menu;
   }, [menu]);
-  return { menu, setMenu, openMenu };
+  const closeMenu = (): void => {
+    setMenu(undefined);
+    // The highlight marks the target of the menu.
+    actions.select(undefined);
+  };
+  return { menu, setMenu, openMenu, closeMenu };
 }
 
 /** The mark of the oldest drawn message from or to the node. */
