@@ -4,9 +4,10 @@ import type { Browser } from 'playwright-core';
 import { measureBranch } from './page-branch.ts';
 import { measureBusyClusters } from './page-busy.ts';
 import { measureByHand } from './page-by-hand.ts';
+import { measureClicks } from './page-click.ts';
 import { measureDecision } from './page-decision.ts';
 import { measureGestures } from './page-gestures.ts';
-import { measureIdle } from './page-idle.ts';
+import { measureAwake, measureIdle } from './page-idle.ts';
 import { measurePace } from './page-pace.ts';
 import { measurePractice } from './page-practice.ts';
 import { measureReload } from './page-reload.ts';
@@ -28,6 +29,7 @@ export function run(report: Report): Promise<void> {
   const measurements = {
     load: measureLoad,
     pace: measurePace,
+    awake: measureAwake,
     idle: measureIdle,
     link: measureLargeLink,
     busy: measureBusyClusters,
@@ -38,6 +40,7 @@ export function run(report: Report): Promise<void> {
     hand: measureByHand,
     practice: measurePractice,
     gestures: measureGestures,
+    click: measureClicks,
   };
   const wanted = readChosenCases('PAGE_CASES', Object.keys(measurements));
   return withBuiltSite(async (browser, url) => {
