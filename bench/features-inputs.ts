@@ -20,11 +20,14 @@ export interface Inputs {
   readonly folder: string;
   /** The content of `lesson.json`. */
   readonly lesson: Run;
+  /** The content of `episodes.json`. */
+  readonly episodes: Run;
   /** Runs `whitewater` in the folder, and rejects unless it exits with 0. Resolves to its output. */
   readonly whitewater: (args: readonly string[], input?: string) => Promise<string>;
 }
 
 const SECOND_US = 1_000_000;
+const EPISODE_US = 1_200_000;
 
 const TASK = `title: Two leaders
 summary: Make two nodes lead at once.
@@ -48,6 +51,8 @@ export async function writeInputs(folder: string, scale: number): Promise<Inputs
   const write = (name: string, content: string | Uint8Array): Promise<void> => writeFile(join(folder, name), content);
   const lesson = drawRun(5, 60 * scale, 20);
   await write('lesson.json', JSON.stringify(lesson));
+  const episodes = drawEpisodes(50 * scale);
+  await write('episodes.json', JSON.stringify(episodes));
   await write('nodes.json', JSON.stringify(drawRun(6 * scale, 10, 20)));
   await write('keys.json', JSON.stringify(drawRun(5, 10, 200 * scale, 20 * scale)));
   for (const format of ['ndjson', 'raft', 'shiviz', 'jepsen']) {
@@ -63,7 +68,7 @@ export async function writeInputs(folder: string, scale: number): Promise<Inputs
   await write('n1.log.gz', gzipSync(await readFile(join(folder, 'n1.log')), { level: 1 }));
   await mkdir(join(folder, 'n2/member/wal'), { recursive: true });
   writeWal(join(folder, 'n2/member/wal/0000000000000000-0000000000000000.wal'), 6.4e6 * scale);
-  return { scale, folder, lesson, whitewater };
+  return { scale, folder, lesson, episodes, whitewater };
 }
 
 /** Every ten seconds a node is killed or cut off for three. Meanwhile a client writes and reads. */
@@ -96,6 +101,16 @@ function drawRun(nodes: number, seconds: number, keys: number, requestsPerSecond
     actions: [...requests, ...faults.flat()].sort((one, other) => one.atUs - other.atUs),
     untilUs: seconds * SECOND_US,
   };
+}
+
+/** After the first election, one node after the other is killed and revived. Each of these actions begins an episode. */
+function drawEpisodes(count: number): Run {
+  const actions = Array.from({ length: count - 1 }, (_, turn): Run['actions'][number] => ({
+    atUs: (turn + 1) * EPISODE_US,
+    action: { type: turn % 2 === 0 ? 'kill' : 'revive', node: `n${(Math.floor(turn / 2) % 5) + 1}` },
+  }));
+  const config = { ...newClusterConfig, nodes: 5 };
+  return { format: 'whitewater-run', version: RUN_VERSION, seed: 2_027, config, actions, untilUs: count * EPISODE_US };
 }
 
 function storyOf(steps: number): string {

@@ -2,7 +2,8 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Locator, Page } from 'playwright-core';
 import type { Inputs, TimeFeature } from './features-inputs.ts';
-import { openPage } from './page-probe.ts';
+import { timeRuns } from './features-runs.ts';
+import { openPage, waitUntilDrawn } from './page-probe.ts';
 import { withBuiltSite } from './page-site.ts';
 
 /** The lab takes no more, so its larger input is not ten times as large. */
@@ -21,6 +22,8 @@ export function timePage(inputs: Inputs, timeFeature: TimeFeature): Promise<void
     };
     await withPage((page) => timeRun(page, inputs, time));
     await withPage((page) => timeLargeCluster(page, inputs, time));
+    await withPage((page) => timeEpisodes(page, inputs, time));
+    await withPage((page) => timeRuns(page, inputs, time));
     for (const [feature, file, resultOf] of files) {
       await withPage((page) =>
         time(`open ${feature}`, async () => {
@@ -52,6 +55,8 @@ export function timePage(inputs: Inputs, timeFeature: TimeFeature): Promise<void
 }
 
 const cardOf = (page: Page): Locator => page.getByRole('region', { name: 'Opened file' });
+const saveButtonOf = (page: Page): Locator =>
+  page.locator('.export-form:has(.export-formats) [type=submit][aria-disabled=false]');
 const diagnosisOf = (page: Page): Locator => page.getByRole('region', { name: 'What happened to this cluster' });
 
 const files: readonly (readonly [feature: string, file: string, resultOf: (page: Page) => Locator])[] = [
@@ -64,49 +69,61 @@ const files: readonly (readonly [feature: string, file: string, resultOf: (page:
 ];
 
 async function timeRun(page: Page, { lesson }: Inputs, time: TimeFeature): Promise<void> {
-  const click = (name: string | RegExp): Promise<void> => page.getByRole('button', { name }).first().click();
   await time('load a run of a minute, at its end', async () => {
     await page.evaluate((run) => whitewater.load(run, { atMs: run.untilUs / 1_000 }), lesson);
     await page.evaluate(() => whitewater.pause());
-    await drawn(page);
+    await waitUntilDrawn(page);
   });
   await time('undo its last action', async () => {
     await page.evaluate(() => whitewater.takeBack());
-    await drawn(page);
+    await waitUntilDrawn(page);
   });
   await time('redo it', async () => {
     await page.evaluate(() => whitewater.redo());
-    await drawn(page);
+    await waitUntilDrawn(page);
   });
   await time('reload it', async () => {
     await page.reload();
     await page.waitForFunction(() => 'whitewater' in globalThis);
     await page.evaluate(() => whitewater.pause());
-    await drawn(page);
+    await waitUntilDrawn(page);
   });
   for (const tab of await page.getByRole('tab').allInnerTexts()) {
     const name = /\p{L}+/u.exec(tab)?.[0] ?? '';
     await time(`show its tab ${name}`, async () => {
       await page.getByRole('tab', { name }).click();
       await page.getByRole('tabpanel', { name }).waitFor();
-      await drawn(page);
+      await waitUntilDrawn(page);
     });
   }
-  const save = page.locator('.export-form:has(.export-formats) [type=submit][aria-disabled=false]');
-  await time('export it as Report HTML', async () => {
-    await click('Share and export');
-    await page.getByRole('tab', { name: /^Event timeline/ }).click();
-    await save.waitFor();
-  });
-  await click(/^More CSV/);
+  await time('export it as Report HTML', () => exportReport(page));
+  await page
+    .getByRole('button', { name: /^More CSV/ })
+    .first()
+    .click();
   const formats = await page.getByRole('radiogroup', { name: 'Format' }).getByRole('radio').all();
   for (const format of formats.slice(1)) {
     await time(`export it as ${await format.textContent()}`, async () => {
       await format.click();
-      await drawn(page);
-      await save.waitFor();
+      await waitUntilDrawn(page);
+      await saveButtonOf(page).waitFor();
     });
   }
+}
+
+async function exportReport(page: Page): Promise<void> {
+  await page.getByRole('button', { name: 'Share and export' }).first().click();
+  await page.getByRole('tab', { name: /^Event timeline/ }).click();
+  await saveButtonOf(page).waitFor();
+}
+
+async function timeEpisodes(page: Page, { episodes }: Inputs, time: TimeFeature): Promise<void> {
+  await time('load a run of 50 episodes, at its end', async () => {
+    await page.evaluate((run) => whitewater.load(run, { atMs: run.untilUs / 1_000 }), episodes);
+    await page.evaluate(() => whitewater.pause());
+    await waitUntilDrawn(page);
+  });
+  await time('export those episodes as Report HTML', () => exportReport(page));
 }
 
 async function timeLargeCluster(page: Page, { scale }: Inputs, time: TimeFeature): Promise<void> {
@@ -116,10 +133,15 @@ async function timeLargeCluster(page: Page, { scale }: Inputs, time: TimeFeature
       await whitewater.pause();
       await whitewater.advanceTo(1_000);
     }, 6 * scale);
-    await drawn(page);
+    await waitUntilDrawn(page);
   });
-}
-
-async function drawn(page: Page): Promise<void> {
-  await page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve))));
+  await page.locator('.stage [data-node=n2]').press('Enter');
+  await page.locator('.node-toolbar button', { hasText: 'Isolate' }).click();
+  await page.locator('.button.heal').waitFor();
+  await page.locator('.stage [data-node=n2]').press('Enter');
+  await time('reconnect one of them', async () => {
+    await page.locator('.node-toolbar button', { hasText: 'Reconnect' }).click();
+    await page.locator('.button.heal').waitFor({ state: 'detached' });
+    await waitUntilDrawn(page);
+  });
 }

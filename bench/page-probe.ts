@@ -58,3 +58,7 @@ export async function readMetric(session: CDPSession, name: string): Promise<num
   const { metrics } = await session.send('Performance.getMetrics');
   return metrics.find((each) => each.name === name)?.value ?? 0;
 }
+
+export async function waitUntilDrawn(page: Page): Promise<void> {
+  await page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve))));
+}
