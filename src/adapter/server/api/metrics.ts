@@ -6,22 +6,27 @@ import type { ServedNode } from '../node/served-node.ts';
 /** Seconds, from a local read to a request that reaches its deadline. */
 const buckets = [0.000_5, 0.001, 0.002_5, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5];
 
+/**
+ * The library adds a sample for each interval that it has missed, and blocks the node meanwhile. With its default of 100 ms, that takes
+ * a second for each day of sleep or pause.
+ */
+const UTILIZATION_INTERVAL_MS = 5_000;
+
 type Reading = readonly [name: string, help: string, read: () => number];
 
+/** All nodes of a process share these metrics, because the library can never stop the observers that it starts for them. */
 let processRegistry: Registry | undefined;
 
-/** All nodes of a process share these metrics, because the library can never stop the observers that it starts for them. */
-function collectProcessMetrics(): Registry {
-  if (processRegistry === undefined) {
-    processRegistry = new Registry();
-    collectDefaultMetrics({ register: processRegistry });
-  }
-  return processRegistry;
+export function startProcessMetrics(): Registry {
+  const register = new Registry();
+  collectDefaultMetrics({ register, eventLoopUtilizationTimeout: UTILIZATION_INTERVAL_MS });
+  return register;
 }
 
 /** `GET /metrics`: metrics of the node and its process, for Prometheus. */
 export function addMetrics(app: FastifyInstance, node: ServedNode, client: AsyncClient): void {
-  const registry = Registry.merge([collectProcessMetrics()]);
+  processRegistry ??= startProcessMetrics();
+  const registry = Registry.merge([processRegistry]);
   registry.setDefaultLabels({ node: node.id });
   const registers = [registry];
   const duration = new Histogram({
