@@ -1,5 +1,5 @@
 // Brings the builds of a checkout up to date before a command runs.
-// `bin/whitewater.mjs` imports this, so it must not import the set-up lock or `stop.mjs`: their handlers exit before a command has stopped its nodes.
+// `bin/whitewater.mjs` imports this, so it must not import the set-up lock or `stop.ts`: their handlers exit before a command has stopped its nodes.
 // It imports TypeScript only if a build is due, because stripping types would cost each command and each node 14 MB and 70 ms.
 import { existsSync } from 'node:fs';
 import { isWritable } from '../install/writable.mjs';
