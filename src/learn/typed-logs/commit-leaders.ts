@@ -1,5 +1,5 @@
 import { applyStep, emptyLogs, type History, type Step } from './history.ts';
-import { type TypedLogs } from './typed-logs.ts';
+import type { TypedLogs } from './typed-logs.ts';
 
 /** Returns true if the leader of the step commits more than its commit index in the typed logs. */
 export function commitsTooMuch({ nodes }: TypedLogs, { leader, commits = 0 }: Step): boolean {
