@@ -149,6 +149,16 @@ describe('A saved picture', () => {
     expect(gif).toEqual({ size: [880, 572], frameCount: 11, isMoving: true });
   });
 
+  it('is named after the end of its own time as a GIF, so that those of two times differ', async () => {
+    const dialog = await openShare(page, 'Animation');
+    await dialog.getByRole('radio', { name: 'Real time' }).click();
+    await dialog.getByLabel('From (s)').fill('0.1');
+    await dialog.getByLabel('To (s)').fill('0.3');
+    const download = page.waitForEvent('download');
+    await saveShared(dialog);
+    expect((await download).suggestedFilename()).toBe('whitewater-77-ring-0.300s.gif');
+  });
+
   it('of an early time is the same after the page has dropped its events', async () => {
     const saveBoth = async (): Promise<{ readonly gif: Buffer; readonly texts: readonly string[] }> => {
       const animation = await openShare(page, 'Animation');

@@ -29,7 +29,7 @@ const MARGIN_US = 80_000;
 
 export function AnimationSection({ playground }: SectionProps) {
   const context = use(PlaygroundContext);
-  const { shownUs, clock } = playground;
+  const { clock } = playground;
   // Each offer replaces the fields, with what a person has typed into them.
   const [{ initial, offers }, setOffer] = useState(() => ({
     initial: findAnimatedStretch(playground, OFFERED_US),
@@ -50,7 +50,7 @@ export function AnimationSection({ playground }: SectionProps) {
     if (context === undefined) throw new Error('The animation needs a PlaygroundContext above it.');
     cancellation.current = new AbortController();
     const { signal } = cancellation.current;
-    const name = `${startOfFileName(playground)}-ring-${secondsOf(shownUs)}s.gif`;
+    const name = `${startOfFileName(playground)}-ring-${secondsOf(animated.toUs)}s.gif`;
     const { animateRing } = await import('./animate.ts');
     const drawer = await createDrawer(context, theme);
     try {
