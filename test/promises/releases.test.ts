@@ -8,12 +8,17 @@ import { findGuest, HOST_ID } from '../../src/adapter/protocol/hosted/roster.ts'
 import { NodeDisk } from '../../src/adapter/server/disk/node-disk.ts';
 import { readDiskOwner, readRecords } from '../../src/adapter/server/disk/offline-disk.ts';
 import { PEER_DISKS, PeerDisks } from '../../src/adapter/server/node/peer-disks.ts';
+import { readTrace } from '../../src/core/check/traces/read-content.ts';
 import { readTimeline } from '../../src/core/check/traces/timeline-reader.ts';
+import type { Trace } from '../../src/core/check/traces/trace.ts';
 import { encodeHardState, HARD_STATE_KEY } from '../../src/core/storage/codec.ts';
+import type { TimelineEvent } from '../../src/core/timeline/events/event.ts';
 import { RecordingCipher } from '../../src/play/control/remote/recording/recording-format.ts';
+import { RecordingList } from '../../src/play/control/remote/recording/recording-list.ts';
 import { readRecording } from '../../src/play/control/remote/recording/restore-recording.ts';
 import { decodeStory } from '../../src/play/control/run/run-link.ts';
 import { readVersions } from '../../src/ui/features/build/earlier-versions.ts';
+import { MemoryRecordings, type StoredRecording } from '../play/control/remote/recording/memory-recordings.ts';
 import { KNOWN_FILES, listMachineFolders, listReleasesWith, Release, releases } from './releases.ts';
 import { stubStorage } from './stub-storage.ts';
 
@@ -21,6 +26,11 @@ import { stubStorage } from './stub-storage.ts';
 
 /** A record has four bytes of checksum, and then its format version. */
 const VERSION_OFFSET = 4;
+
+const RECORDING_ID = 'stored';
+
+/** The page of 2.1.0 undid the isolation of one node of three, and was then reloaded. */
+const MARKED_ACTIONS = { isUndo: ['heal', 'heal', 'heal'], isPageAway: ['crash', 'crash', 'crash'] };
 
 afterEach(() => vi.unstubAllGlobals());
 
@@ -115,25 +125,84 @@ it('the timeline of 1.1.1 keeps the reason for which its links were found open',
   expect(JSON.stringify(read).match(/"openReason":"restart"/g)).toHaveLength(3);
 });
 
+it('the real timeline of 2.1.0 keeps its date, the absence of its page, and the command of an Undo', () => {
+  const { startedAt, events } = readStoredTrace('2.1.0', 'timeline.ndjson.gz');
+  expect(startedAt).toBe('2027-01-09T12:02:02.537+01:00');
+  expect(listMarkedActions(events)).toEqual(MARKED_ACTIONS);
+});
+
+it.each(['trace.ndjson', 'trace-timeline.ndjson'])('%s of 2.1.0 says when the role of a node is unknown', (file) => {
+  const { events } = readStoredTrace('2.1.0', file);
+  expect(events.flatMap(({ actor, event }) => (event.type === 'role-unknown' ? actor : []))).toEqual([
+    'n1',
+    'n2',
+    'n1',
+  ]);
+});
+
 it.each(listReleasesWith('recording.json'))(
   'the recording of $name opens whole, and only with its token',
   async (release) => {
-    const { token, events, actions, keys } = release.expected.recording;
-    const records = JSON.parse(release.read('recording.json')) as Record<string, unknown>;
-    const list = (prefix: string) => Object.entries(records).filter(([key]) => key.startsWith(prefix));
-    const written = list('head/')[0]?.[1] as { version: number; savedMs: number; sealed: string };
-    const stored = { ...written, sealed: Buffer.from(written.sealed, 'base64') };
-    const parts = new Map(
-      list('part/').map(([key, part]) => [Number(key.split('/')[2]), Buffer.from(part as string, 'base64')]),
-    );
+    const { token, events, actions, node = 'n1', keys, head: fields = {} } = release.expected.recording;
+    const { head: stored, parts } = readStoredRecording(release);
     expect(RecordingCipher.derive(`${token}x`).openHead(stored)).toBeUndefined();
 
     const cipher = RecordingCipher.derive(token);
     const head = cipher.openHead(stored) ?? expect.unreachable();
+    expect(head).toMatchObject(fields);
     const { timeline, hasHole } = (await readRecording(head, parts, cipher)) ?? expect.unreachable();
     expect(hasHole).toBe(false);
     expect(timeline.length).toBe(events);
     expect(timeline.outline.actions.map(({ action }) => action.type).join(' ')).toBe(actions);
-    expect(timeline.view.nodes['n1']?.store.toJSON()).toEqual(keys);
+    expect(timeline.view.nodes[node]?.store.toJSON()).toEqual(keys);
   },
 );
+
+it.each(listReleasesWith('recording-storage.json'))(
+  'the hosted recording of $name never expires, and opens with the kept key of its replaced invitation',
+  async (release) => {
+    const { token, events } = release.expected.recording;
+    const items = stubStorage(release.read('recording-storage.json'));
+    expect([...items.values()]).not.toContain(token);
+    const list = listStoredRecording(release);
+    expect(await list.read()).toMatchObject({ recordings: [{ expiryMs: undefined }], unreadable: [] });
+    expect(await (await list.open(RECORDING_ID, 'Lesson')).events()).toHaveLength(events);
+  },
+);
+
+it('the recording of 2.1.0 keeps the absence of its page, and the command of an Undo', async () => {
+  const release = new Release('2.1.0');
+  stubStorage(release.read('recording-storage.json'));
+  const cluster = await listStoredRecording(release).open(RECORDING_ID, 'Lesson');
+  expect(listMarkedActions(await cluster.events())).toEqual(MARKED_ACTIONS);
+});
+
+function readStoredTrace(release: string, file: string): Trace {
+  const read = readTrace(new Release(release).read(file));
+  if (read === undefined || 'error' in read) throw new Error(`${file} holds no events: ${read?.error}`);
+  return read.trace;
+}
+
+function listMarkedActions(events: readonly TimelineEvent[]): typeof MARKED_ACTIONS {
+  const actions = events.flatMap(({ event }) => (event.type === 'action' ? event : []));
+  return {
+    isUndo: actions.filter(({ command }) => command?.isUndo === true).map(({ action }) => action.type),
+    isPageAway: actions.filter(({ isPageAway }) => isPageAway === true).map(({ action }) => action.type),
+  };
+}
+
+function readStoredRecording(release: Release): StoredRecording {
+  const records = JSON.parse(release.read('recording.json')) as Record<string, unknown>;
+  const list = (prefix: string) => Object.entries(records).filter(([key]) => key.startsWith(prefix));
+  const written = list('head/')[0]?.[1] as { version: number; savedMs: number; sealed: string };
+  const parts = new Map(
+    list('part/').map(([key, part]) => [Number(key.split('/')[2]), Buffer.from(part as string, 'base64')]),
+  );
+  return { head: { ...written, sealed: Buffer.from(written.sealed, 'base64') }, parts };
+}
+
+function listStoredRecording(release: Release): RecordingList {
+  const browser = new MemoryRecordings();
+  browser.stored.set(RECORDING_ID, readStoredRecording(release));
+  return new RecordingList(browser.openPage());
+}

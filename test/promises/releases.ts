@@ -18,7 +18,10 @@ export const KNOWN_FILES = [
   'browser-storage.json',
   'moves-storage.json',
   'recording.json',
+  'recording-storage.json',
   'runs-storage.json',
+  'slot-storage.json',
+  'tab-sessions.json',
   'tab-storage.json',
 ] as const;
 
@@ -65,14 +68,25 @@ interface Expected {
   /** The content of `moves-storage.json`, which also holds the run of `moves.run.json`. */
   readonly waiting: readonly object[];
   readonly earlierCode: readonly string[];
-  /** The content of `runs-storage.json`. */
-  readonly savedRuns: { readonly names: readonly string[]; readonly first: object };
+  /** The content of `runs-storage.json`, the latest run first. */
+  readonly savedRuns: {
+    readonly names: readonly string[];
+    readonly first: object;
+    readonly attempts?: readonly object[];
+  };
+  /** The file with the run of the first slot in `slot-storage.json`, and the id under which that run is saved. */
+  readonly savedSlot: { readonly run: string; readonly id: string };
+  /** For each tab of `tab-sessions.json`, the state that a reload restores. */
+  readonly tabs: Readonly<Record<string, { readonly view?: object; readonly lab?: object }>>;
   /** The content of `recording.json`. `actions` are the types of its actions. */
   readonly recording: {
     readonly token: string;
     readonly events: number;
     readonly actions: string;
+    /** A node that has `keys` at the end. The default is n1. */
+    readonly node?: string;
     readonly keys: Keys;
+    readonly head?: object;
   };
   /** For each run, link or report, the events of its replay. */
   readonly replays?: Readonly<Record<string, { readonly events: number; readonly sha256: string }>>;
