@@ -119,7 +119,7 @@ describeInEngines((open) => {
     const phrases = [
       'set x to 5',
       'Kill n3',
-      'which has no later events of n1',
+      'The page was away, and did not hear n1',
       'set y to 6',
       ...[1, 2, 3].map((count) => `set x to ${count}`),
     ];

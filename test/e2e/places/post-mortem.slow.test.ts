@@ -5,6 +5,11 @@ import { openPausedPlayground, waitForStatus } from '../support/playground.ts';
 const log = [
   '{"level":"info","ts":"2026-01-02T03:04:05.100000Z","logger":"raft","msg":"newRaft a1 [peers: [], term: 1, commit: 3, applied: 0, lastindex: 3, lastterm: 1]"}',
   '{"level":"info","ts":"2026-01-02T03:04:06.200000Z","logger":"raft","msg":"a1 became leader at term 2"}',
+  // A log that names no other member gets no picture.
+  ...['b2', 'c3'].map(
+    (peer) =>
+      `{"level":"info","ts":"2026-01-02T03:04:06.300000Z","logger":"raft","msg":"a1 received MsgVoteResp from ${peer} at term 2"}`,
+  ),
 ].join('\n');
 
 it('explains the logs of another system that are dropped on the page', async () => {
@@ -38,13 +43,18 @@ it('shows one of several Raft groups on the stage', async () => {
       `Sending out voteRequest {term:${term} lastTerm:1 lastIndex:2 candidate:fjFyEjc1 reply:}`,
       'Switching to leader',
     ].map((text) => `[7] 2026/01/02 03:04:05.100000 [DBG] RAFT [fjFyEjc1 - ${group}] ${text}`);
+  const lose = (group: string, term: number): string =>
+    `[8] 2026/01/02 03:04:04.100000 [DBG] RAFT [z4jzkV9D - ${group}] Sending out voteRequest {term:${term} lastTerm:1 lastIndex:1 candidate:z4jzkV9D reply:}`;
   const dropped = await page.evaluateHandle(
-    (text) => {
+    (texts) => {
       const transfer = new DataTransfer();
-      transfer.items.add(new File([text], 'n1.log'));
+      for (const [place, text] of texts.entries()) transfer.items.add(new File([text], `n${place + 1}.log`));
       return transfer;
     },
-    [...elect('_meta_', 2), ...elect('S-R3F-abcdefgh', 5)].join('\n'),
+    [
+      [...elect('_meta_', 2), ...elect('S-R3F-abcdefgh', 5)].join('\n'),
+      [lose('_meta_', 1), lose('S-R3F-abcdefgh', 4)].join('\n'),
+    ],
   );
   await page.dispatchEvent('.app', 'drop', { dataTransfer: dropped });
   const report = page.getByRole('region', { name: 'What happened to this cluster' });
