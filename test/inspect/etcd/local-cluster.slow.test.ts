@@ -337,13 +337,17 @@ function hasEnded(node: string, { clock, configuration, nodes }: ClusterStatus):
 
 /** Changes the membership as soon as the page knows that etcd can: the state of each member reaches the page a moment late. */
 async function oncePossible<T>(change: () => Promise<T>): Promise<T> {
+  const refusals = new Set<string>();
   const { result } = await eventually('the change is possible', async () => {
     try {
       return { result: await change() };
     } catch (error) {
-      if (error instanceof ClusterError) return undefined;
-      throw error;
+      if (!(error instanceof ClusterError)) throw error;
+      refusals.add(error.message);
+      return undefined;
     }
+  }).catch((cause: unknown) => {
+    throw new Error(`The change failed, after these refusals: ${[...refusals].join(' ')}`, { cause });
   });
   return result;
 }
