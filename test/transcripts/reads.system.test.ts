@@ -5,6 +5,7 @@ import { type Narrated, contextOf } from '../../src/play/narration/narrated.ts';
 import { findLease, findLeaseWait } from '../../src/play/cluster-state/leases.ts';
 import { accountOfRead, type ReadAccount } from '../../src/play/cluster-state/read.ts';
 import { withoutRecord } from '../../src/core/timeline/events/event.ts';
+import { requestsOf } from '../../src/core/timeline/request-queries/requests-of.ts';
 import { Timeline } from '../../src/core/timeline/timeline.ts';
 import { pasteLines, startFreshCluster } from '../support/by-hand-scenarios.ts';
 import { narrateEvents } from '../support/narrated.ts';
@@ -150,6 +151,8 @@ it('the copies of a write are called voters if a learner has one too', async () 
 it('a read keeps its steps after the timeline has dropped its first events', async () => {
   const end = await endOf(halfRound);
   const timeline = new Timeline(end.config, { maxEvents: 4 });
+  // The screen's timelines index their requests while they grow.
+  requestsOf(timeline);
   timeline.append(end.timeline.slice());
   expect(readAt({ ...end, timeline })).toMatchObject({ step: 'round', confirmations: [{ count: 2 }] });
 });
