@@ -16,6 +16,10 @@ const program = `import { buffer } from 'node:stream/consumers';
   const sizes = files.map((file) => file.sizeBytes);
   console.log(JSON.stringify({ sizes, grownBytes: process.resourceUsage().maxRSS * 1024 - before }));`;
 
+/** On Linux, the peak of a new process starts at the size of its parent. So a small process starts the program. */
+const starter = `require('node:child_process').execFileSync(
+  process.execPath, ['--input-type=module', '-e', ${JSON.stringify(program)}], { stdio: 'inherit' });`;
+
 it.each([
   ['whole', undefined, CONTENT_BYTES],
   ['cut off', 512 + CONTENT_BYTES - 1_000, CONTENT_BYTES - 1_000],
@@ -23,7 +27,7 @@ it.each([
   const body = Buffer.alloc(CONTENT_BYTES, 'a line of a log\n');
   const tar = await packTar([{ header: { name: 'n1.log', size: body.length }, body }]);
   const input = gzipSync(tar.subarray(0, end), { level: 1 });
-  const output = execFileSync(process.execPath, ['--input-type=module', '-e', program], { input, encoding: 'utf8' });
+  const output = execFileSync(process.execPath, ['-e', starter], { input, encoding: 'utf8' });
   const { sizes, grownBytes } = JSON.parse(output) as { readonly sizes: unknown; readonly grownBytes: number };
   expect(sizes).toEqual([sizeBytes]);
   expect(grownBytes / CONTENT_BYTES).toBeLessThan(2);
