@@ -150,6 +150,7 @@ it('a timeline keeps the length of a sleep, goes on when the clock is set back, 
   expect(await readHours()).toBeCloseTo(2, 1);
   expect(await listWrites(page)).toEqual(['early', 'awake', 'set back']);
 
+  await waitUntilStored(page);
   // One transaction empties the store, so that the page's next write does not fail by chance.
   await page.evaluate(`new Promise((resolve) => {
     indexedDB.open('whitewater/recordings').onsuccess = ({ target: { result: database } }) => {

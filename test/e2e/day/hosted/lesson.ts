@@ -158,7 +158,9 @@ export class Lesson implements Site {
     await write('first=1').perform(person);
     await eventually('the last write is answered', () =>
       tab.page.evaluate(async () => {
-        const last = (await whitewater.events()).findLast(({ event }) => event.type.startsWith('request-'));
+        // A node's `request-forwarded` can reach the page after the answer.
+        const own = ['request-submitted', 'request-ended'];
+        const last = (await whitewater.events()).findLast(({ event }) => own.includes(event.type));
         return last?.event.type === 'request-ended' || undefined;
       }),
     );
