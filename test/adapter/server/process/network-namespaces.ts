@@ -148,6 +148,8 @@ export class NetworkNamespaces {
       this.#inHub('link', 'set', port, 'master', `s${network}-0`);
       this.#inHub('link', 'set', port, 'up');
       runIp('-n', name, 'address', 'add', `${this.addressOf(id, network)}/24`, 'dev', card);
+      // A link-local address would appear a second or two later, and Chromium ends all requests when the network changes.
+      runIp('-n', name, 'link', 'set', card, 'addrgenmode', 'none');
       runIp('-n', name, 'link', 'set', card, 'up');
     }
   }
