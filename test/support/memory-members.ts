@@ -1,7 +1,7 @@
 import { WebSocket } from 'ws';
 import type { OpenSocket } from '../../src/adapter/protocol/page-socket.ts';
 import { type NodeStorage, StorageError } from '../../src/core/driver/ports.ts';
-import { openMemoryStorage } from '../../src/core/storage/memory-storage.ts';
+import { openMemoryStorage } from '../../src/core/storage/memory-database.ts';
 import { type MemberFactory, NameTakenError } from '../../src/play/control/remote/tab-member.ts';
 import { MemberService } from '../../src/play/member-worker/member-service.ts';
 

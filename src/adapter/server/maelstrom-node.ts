@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import * as v from 'valibot';
 import type { NodeStorage } from '../../core/driver/ports.ts';
-import { openMemoryStorage } from '../../core/storage/memory-storage.ts';
+import { openMemoryStorage } from '../../core/storage/memory-database.ts';
 import { defaultRunConfig, type RunConfig } from '../../core/run/run.ts';
 import { NodeDisk } from './disk/node-disk.ts';
 import { randomInt, randomUUID } from 'node:crypto';

@@ -1,19 +1,9 @@
-import { MemoryLevel } from 'memory-level';
 import { type DiskDamage, type NodeStorage, type Recovered, StorageError, type StorageWrite } from '../driver/ports.ts';
 import type { DiskId, Entry, LogPlace, NodeId, Snapshot } from '../raft/types.ts';
 import { decodeIdentity, encodeIdentity, type Identity, IDENTITY_KEY } from './codec.ts';
 import { damageOperations, recordsOf } from './damage.ts';
-import { checkWrite, LevelStorage, type RecordDatabase } from './level-storage.ts';
+import { checkWrite } from './level-storage.ts';
 import { foreignError, recover } from './recover.ts';
-
-export function createMemoryDatabase(): RecordDatabase {
-  return new MemoryLevel<string, Uint8Array>({ storeEncoding: 'view', valueEncoding: 'view' });
-}
-
-/** Opens a disk in memory with the same records as a real one. Rejects with a StorageError. */
-export function openMemoryStorage(identity: Identity, database = createMemoryDatabase()): Promise<LevelStorage> {
-  return LevelStorage.open(database, identity);
-}
 
 /**
  * A synchronous disk in memory, for the simulator. It outlives its node, whose next incarnation loads it. Entries are kept as objects,

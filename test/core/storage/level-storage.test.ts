@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { StorageWrite } from '../../../src/core/driver/ports.ts';
 import type { Entry } from '../../../src/core/raft/types.ts';
 import { LevelStorage, type RecordDatabase } from '../../../src/core/storage/level-storage.ts';
-import { createMemoryDatabase } from '../../../src/core/storage/memory-storage.ts';
+import { createMemoryDatabase } from '../../../src/core/storage/memory-database.ts';
 
 const owner = { cluster: 'test', node: 'n3' };
 

@@ -1,5 +1,5 @@
 import { describe, it } from 'vitest';
-import { createMemoryDatabase, openMemoryStorage } from '../../../src/core/storage/memory-storage.ts';
+import { createMemoryDatabase, openMemoryStorage } from '../../../src/core/storage/memory-database.ts';
 import { describeNodeStorage } from './acceptance.ts';
 import { rawRecords } from './raw-records.ts';
 

@@ -7,7 +7,7 @@ import { NodeDriver } from '../../../src/core/driver/node-driver.ts';
 import { MAX_TURN_INPUTS, type NodeEnvelope } from '../../../src/core/driver/node-event-loop.ts';
 import { StorageError } from '../../../src/core/driver/ports.ts';
 import type { LevelStorage } from '../../../src/core/storage/level-storage.ts';
-import { openMemoryStorage } from '../../../src/core/storage/memory-storage.ts';
+import { openMemoryStorage } from '../../../src/core/storage/memory-database.ts';
 import { defaultRunConfig } from '../../../src/core/run/run.ts';
 import type { FromRuntime } from '../../../src/play/member-worker/member-protocol.ts';
 import { MemberRuntime } from '../../../src/play/member-worker/member-runtime.ts';

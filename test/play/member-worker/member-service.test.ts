@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { NodeFrame, PageFrame } from '../../../src/adapter/protocol/attach-protocol.ts';
 import { toJsonMessage } from '../../../src/core/driver/link-message.ts';
-import { openMemoryStorage } from '../../../src/core/storage/memory-storage.ts';
+import { openMemoryStorage } from '../../../src/core/storage/memory-database.ts';
 import { defaultRunConfig as config } from '../../../src/core/run/run.ts';
 import type { FromMember, Route, Routes } from '../../../src/play/member-worker/member-protocol.ts';
 import {
