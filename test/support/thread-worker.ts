@@ -67,7 +67,7 @@ export class ThreadWorker {
     });
     const control: NodeWorkerControl = {
       open: (options) => service.open(options),
-      read: () => service.read(),
+      read: (options) => service.read(options),
       damage: (options) => service.damage(options),
       empty: (options) => service.empty(options),
       copy: (options) => service.copy(options),

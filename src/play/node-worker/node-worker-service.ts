@@ -89,8 +89,9 @@ export class NodeWorkerService implements NodeWorkerControl {
     }
   }
 
-  async read(): Promise<Recovered | undefined> {
-    return this.#opened?.recovered;
+  async read(options: OpenOptions): Promise<Recovered> {
+    const database = await this.#options.openDatabase(options);
+    return database.load(options.hasBegun);
   }
 
   async damage({ damage, ...options }: DamageOptions): Promise<void> {

@@ -120,8 +120,8 @@ export interface StoreOptions {
 /** The control calls of a node's worker, over comlink. */
 export interface NodeWorkerControl {
   open(options: OpenOptions): Promise<OpenResult>;
-  /** The content of the open database when it was opened. Undefined if none is open. */
-  read(): Promise<Recovered | undefined>;
+  /** The content of a database that no node uses. Rejects if it cannot be read. */
+  read(options: OpenOptions): Promise<Recovered>;
   /** Damages a database that no node uses. Rejects if it cannot be opened. */
   damage(options: DamageOptions): Promise<void>;
   /** Replaces a database that no node uses by an empty one, and opens it. */

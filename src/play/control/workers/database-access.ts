@@ -10,6 +10,8 @@ import { errorMessage } from '../../../core/base/errors.ts';
 /** A call uses up to two databases. The worker gives up first, because it knows the reason. Real seconds. */
 const DATABASE_TIMEOUT_S = (2.5 * STORAGE_LIMIT_MS) / 1_000;
 
+const READER = 'reader';
+
 /** Opens the database of `owner` in a worker. After a swap of disks that is another node than the worker's. */
 export function openDatabase(
   handle: NodeWorkerHandle,
@@ -25,48 +27,38 @@ export function openDatabase(
  * The virtual moment of the last write on the disk of a node that is down: -1 if there was none, undefined if the disk
  * cannot be read. The node reports the reason when it is started.
  */
-export function readLastWrite(
+export async function readLastWrite(
   node: NodeId,
   cluster: string,
   createWorker: (id: NodeId) => Worker,
 ): Promise<number | undefined> {
-  return inspectDatabase(node, cluster, createWorker, (_, atUs) => atUs);
+  const handle = new NodeWorkerHandle(node, createWorker(node));
+  // `hasBegun`, so that opening writes nothing into an empty database.
+  const result = await openDatabase(handle, cluster, node, true).catch(() => undefined);
+  handle.terminate();
+  return result?.type === 'opened' ? result.atUs : undefined;
 }
 
-/** The contents of the disks of nodes that are down, without those that cannot be read. */
+/**
+ * The contents of the disks of nodes that are down, without those that cannot be read. One worker reads them all, because starting
+ * a worker takes longer than reading a usual disk.
+ */
 export async function readDatabases(
   nodes: readonly NodeId[],
   cluster: string,
-  createWorker: (id: NodeId) => Worker,
+  createWorker: (name: string) => Worker,
 ): Promise<Map<NodeId, Recovered>> {
   const databases = new Map<NodeId, Recovered>();
-  await Promise.all(
-    nodes.map(async (node) => {
-      const content = await inspectDatabase(node, cluster, createWorker, (handle) =>
-        handle.ask<Recovered | undefined>((control) => control.read()),
-      );
-      if (content !== undefined) databases.set(node, content);
+  if (nodes.length === 0) return databases;
+  const handle = new NodeWorkerHandle(READER, createWorker(READER));
+  await Promise.allSettled(
+    nodes.map(async (id) => {
+      const options = { id, databaseName: databaseName(cluster, id), cluster, hasBegun: true };
+      databases.set(id, await handle.ask((control) => control.read(options), DATABASE_TIMEOUT_S));
     }),
   );
+  handle.terminate();
   return databases;
-}
-
-async function inspectDatabase<Value>(
-  node: NodeId,
-  cluster: string,
-  createWorker: (id: NodeId) => Worker,
-  inspect: (handle: NodeWorkerHandle, lastWriteUs: number) => Value | Promise<Value>,
-): Promise<Value | undefined> {
-  const handle = new NodeWorkerHandle(node, createWorker(node));
-  try {
-    // `hasBegun`, so that opening writes nothing into an empty database.
-    const result = await openDatabase(handle, cluster, node, true);
-    return result.type === 'opened' ? await inspect(handle, result.atUs) : undefined;
-  } catch {
-    return undefined;
-  } finally {
-    handle.terminate();
-  }
 }
 
 /**

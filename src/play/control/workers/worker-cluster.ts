@@ -140,8 +140,10 @@ async function restore(saved: SavedRun, onProgress: (share: number) => void): Pr
   const { seed, config } = run;
   claimCluster(cluster);
   const { countEventsInWorker, readDatabases, WorkerEngine } = await loadEngine();
-  const databases = await readDatabases(saved.hasNoDatabases === true ? [] : nodesOfRun(run), cluster, createWorker);
-  const { restoreFromDatabases } = await loadChunk(import('../run/restore.ts'));
+  const [databases, { restoreFromDatabases }] = await Promise.all([
+    readDatabases(saved.hasNoDatabases === true ? [] : nodesOfRun(run), cluster, createWorker),
+    loadChunk(import('../run/restore.ts')),
+  ]);
   const createEngine = (resume: Resume): Engine =>
     new WorkerEngine({ seed, config, cluster, createWorker, hasSpareWorker: true, resume });
   const countEvents = (replayed: Run): EventCounter => countEventsInWorker(replayed, createWorker);
