@@ -113,7 +113,8 @@ export class Timeline {
     return this.#hasMovedEvents;
   }
 
-  append(events: readonly TimelineEvent[]): void {
+  /** With `packs: false` it is faster. The events then take ten times the memory, until {@link packOlder} or later calls catch up. */
+  append(events: readonly TimelineEvent[], { packs = true } = {}): void {
     const blocks = this.#blocks;
     let position = this.#passInherited(events);
     if (position === events.length) return;
@@ -123,7 +124,7 @@ export class Timeline {
       const part = events.slice(position, position + blocks.room);
       position += part.length;
       let index = this.length;
-      blocks.add(part);
+      blocks.add(part, packs);
       for (const event of part) {
         this.#note(event, index++);
         if (event.happenedUs !== undefined || isOverdueNote(event)) this.#hasMovedEvents = true;
@@ -136,7 +137,7 @@ export class Timeline {
 
   /**
    * Promises that the timeline will have at least that many events before anything reads it. The events that it would drop by then go
-   * to the archive at once, because packing and unpacking them takes longer than the rest of a replay. The result is the
+   * to the archive at once, because holding them costs a replay much time in garbage collection. The result is the
    * same: the early drops end at a block that keeps its keyframe, and before the last drop that the bound itself causes.
    */
   expectLength(length: number): void {
@@ -167,6 +168,11 @@ export class Timeline {
   /** The events from `from` up to but not including `to`, without dropped ones. */
   slice(from: number = this.first, to: number = this.length): readonly TimelineEvent[] {
     return this.#blocks.slice(from, to);
+  }
+
+  /** Packs a few of the blocks that {@link append} has left unpacked. Returns false if there was none. */
+  packOlder(): boolean {
+    return this.#blocks.packOlder();
   }
 
   /** Unpacks one block after the other. While the caller keeps their events, `slice` of a long timeline takes little time. */

@@ -1,3 +1,4 @@
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { TimelineEvent } from '../../../src/core/timeline/events/event.ts';
 import { fold, initialView } from '../../../src/core/timeline/view/fold.ts';
@@ -106,6 +107,24 @@ describe('A timeline', () => {
       expect(logSize(timeline, index)).toBe(index + 1);
     }
   });
+
+  it('holds the same events and views whenever it packs them', async () => {
+    const all = events(0, 220_000);
+    const step = fc.record({ count: fc.integer({ min: 1, max: 4 }), packs: fc.boolean(), catchUps: fc.nat(1) });
+    const property = fc.property(fc.array(step, { minLength: 6, maxLength: 6 }), async (steps) => {
+      const timeline = new Timeline(defaultRunConfig, { maxEvents: 37_000, getPacker: () => packer });
+      for (const { count, packs, catchUps } of steps) {
+        timeline.append(all.slice(timeline.length, timeline.length + 9_001 * count), { packs });
+        for (let call = 0; call < catchUps; call += 1) timeline.packOlder();
+        const { first, length } = timeline;
+        for (const index of [first - 1, Math.floor((first + length - 1) / 2), length - 1]) {
+          expect(logSize(timeline, index)).toBe(index + 1);
+          if (index >= first) expect(timeline.at(index)).toEqual(all[index]);
+        }
+      }
+    });
+    await fc.assert(property, { numRuns: 5 });
+  }, 60_000);
 
   it('finds the last event at or before a moment', () => {
     const at = (atUs: number): TimelineEvent => ({ atUs, actor: 'n1', event: { type: 'timer-set', deadlineUs: 0 } });

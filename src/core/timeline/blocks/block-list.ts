@@ -71,12 +71,12 @@ export class BlockList {
     return [...this.#full, this.#open];
   }
 
-  /** Takes at most {@link room} events. */
-  add(events: readonly TimelineEvent[]): void {
+  /** Takes at most {@link room} events. With `packs`, each new block packs older ones. */
+  add(events: readonly TimelineEvent[], packs: boolean): void {
     if (this.#open.events.length === this.blockEvents) {
       this.#full = [...this.#full, this.#open];
       this.#open = openBlock(this.end, this.#view);
-      this.#packOlder();
+      if (packs) this.packOlder();
     }
     this.#view = fold(this.#view, events);
     this.#open.events.push(...events);
@@ -139,10 +139,11 @@ export class BlockList {
     return block.first + firstWhere(events.length, (place) => (events[place]?.atUs ?? 0) > atUs) - 1;
   }
 
-  #packOlder(): void {
+  /** Packs the oldest blocks that are due, a few at a time. Returns false if none was. */
+  packOlder(): boolean {
     const packer = this.#getPacker?.();
     const { length } = this.#full;
-    if (packer === undefined || length < MAX_UNPACKED_BLOCKS) return;
+    if (packer === undefined || length < MAX_UNPACKED_BLOCKS) return false;
     let left = PACKED_PER_CALL;
     this.#full = this.#full.map((block, place) => {
       const { first, events, keyframe } = block;
@@ -153,6 +154,7 @@ export class BlockList {
       const keepsKeyframe = place === 0 || Math.floor(first / this.blockEvents) % 2 === 0;
       return { ...block, events: packed, keyframe: keepsKeyframe ? keyframe : undefined };
     });
+    return left < PACKED_PER_CALL;
   }
 }
 

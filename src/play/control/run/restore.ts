@@ -21,6 +21,9 @@ export const MAX_IDLE_US = HOUR_US;
 /** After this many events, their rate tells whether a run is long enough for a counter. */
 const SAMPLE_EVENTS = 1_000;
 
+/** The pause between two steps of {@link packLater}, in real milliseconds. A full timeline needs about 25 steps. */
+const PACK_EVERY_MS = 250;
+
 export interface RestoreOptions {
   readonly createEngine: (resume: Resume) => Engine;
   /** Gets the share that is done, 0 to 1. */
@@ -40,8 +43,14 @@ export async function restoreFromDatabases(
   const lastWrites = new Map([...databases].map(([node, { atUs }]) => [node, atUs]));
   const restored = await restoreCluster(saved, lastWrites, options);
   const substitute = await findSubstitute(saved, restored, databases);
-  if (substitute !== undefined) await restored.engine.dispose();
+  if (substitute === undefined) packLater(restored.timeline);
+  else await restored.engine.dispose();
   return substitute ?? restored;
+}
+
+/** The replay packs nothing, because that would be a fifth of a long reload. It happens here, in steps that leave the picture smooth. */
+function packLater(timeline: Timeline): void {
+  setTimeout(() => timeline.packOlder() && packLater(timeline), PACK_EVERY_MS);
 }
 
 function endsByHand({ actions }: Run): boolean {
@@ -140,7 +149,7 @@ async function replayToPowerFailure(
       counter ??= countEvents?.(run);
     }
     timeline.expectLength(counter?.eventCount ?? 0);
-    timeline.append(events);
+    timeline.append(events, { packs: false });
   };
   const replay = (actions: readonly TimedAction[]): Promise<void> =>
     replayInSlices(simulator, { actions, untilUs: actions.at(-1)?.atUs ?? 0 }, append, onProgress);

@@ -1,12 +1,12 @@
 import { createHash } from 'node:crypto';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { playInParts, Simulator } from '../../../../src/core/sim/simulator.ts';
 import { requestsOf } from '../../../../src/core/timeline/request-queries/requests-of.ts';
 import type { TimedAction } from '../../../../src/core/run/action.ts';
 import { defaultLoad } from '../../../../src/core/run/load.ts';
 import { defaultRunConfig, type Run, RUN_VERSION } from '../../../../src/core/run/run.ts';
 import type { Timeline } from '../../../../src/core/timeline/timeline.ts';
-import { restoreCluster } from '../../../../src/play/control/run/restore.ts';
+import { restoreCluster, restoreFromDatabases } from '../../../../src/play/control/run/restore.ts';
 import { SimulatedEngine } from '../../../../src/play/control/run/simulated-engine.ts';
 
 const SECOND_US = 1_000_000;
@@ -69,6 +69,25 @@ describe('restoring a long run', () => {
     expect(counted.counters).toEqual({ started: 1, stopped: 1 });
     expect(counted.timeline?.first).toBeGreaterThan(100_000);
     expect(contentOf(counted.timeline)).toEqual(contentOf(uncounted.timeline));
+  }, 120_000);
+
+  it('returns before it packs the events, and then packs them although the clock stands', async () => {
+    const run = runOf(400, [{ atUs: 400 * SECOND_US, action: { type: 'kill', node: 'n1' } }]);
+    await import('../../../../src/core/timeline/events/packed-events.ts');
+    vi.useFakeTimers({ toFake: ['setTimeout'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const saved = { cluster: 'one', run, marks: new Map(), recording: undefined };
+    const restored = await restoreFromDatabases(saved, new Map(), {
+      createEngine: () => new SimulatedEngine(new Simulator(run)),
+      onProgress: () => undefined,
+    });
+    if ('recording' in restored) throw new Error('The run was replaced.');
+    const { timeline } = restored;
+    const countUnpacked = (): number => timeline.blocks.all.filter(({ events }) => Array.isArray(events)).length;
+    expect(countUnpacked()).toBeGreaterThan(40);
+    await vi.advanceTimersByTimeAsync(10_000);
+    expect(countUnpacked()).toBeLessThanOrEqual(3);
+    expect(vi.getTimerCount()).toBe(0);
   }, 120_000);
 
   it('stops the counter if the restore is given up', async () => {
