@@ -128,10 +128,10 @@ export function hasInboxDelay(world: World, actor: NodeId): boolean {
 
 /** n1 ... nN. */
 export function nodeIds(count: number): readonly NodeId[] {
-  // Each start of a node asks, and `Array.from` takes several times as long.
-  const ids: NodeId[] = [];
-  for (let number = 1; number <= count; number++) ids.push(`n${number}`);
-  return ids;
+  // Engines intern the keys of an object. Each message compares several ids, which then takes no look at their characters.
+  const ids: Record<NodeId, true> = {};
+  for (let number = 1; number <= count; number++) ids[`n${number}`] = true;
+  return Object.keys(ids);
 }
 
 /** The world before the first action: every node is up since moment 0. */
