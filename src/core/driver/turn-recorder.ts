@@ -26,6 +26,9 @@ interface OpenRecord {
  * The record goes onto the first event of its turn, and grows until the turn ends. That is safe, because a host hands out events only
  * between turns. A turn without an event leaves no record. It gets a number only if it is needed, because a worker is told of fewer
  * actions than a node in the simulator, and both must record the same.
+ *
+ * A marked event has one of two sets of keys, also where a value is undefined. With plain events and those of clients that makes four
+ * hidden classes. From five on, V8 reads their fields so slowly that a long reload takes a tenth longer.
  */
 export class TurnRecorder implements Tracer {
   #record: OpenRecord = { number: 0, inputs: ['start'], checks: [] };
@@ -58,7 +61,7 @@ export class TurnRecorder implements Tracer {
     if (event.type !== 'entries-appended' || event.from !== undefined) return marked;
     this.#accepted ??= [];
     const accepted = this.#accepted;
-    return turn === undefined ? { atUs, actor, event, accepted } : { atUs, actor, event, turn, accepted };
+    return { atUs, actor, event, turn, accepted };
   }
 
   /** The core has given a request the entry at `index`. */
@@ -71,10 +74,10 @@ export class TurnRecorder implements Tracer {
     this.#events += 1;
     const cause = this.#cause;
     const { atUs, actor, event } = timed;
-    if (this.#events > 1) return cause === undefined ? timed : { atUs, actor, event, cause };
+    if (this.#events > 1) return cause === undefined ? timed : { atUs, actor, event, turn: undefined, cause };
     this.#number();
     const turn = this.#record;
-    return cause === undefined ? { atUs, actor, event, turn } : { atUs, actor, event, turn, cause };
+    return { atUs, actor, event, turn, cause };
   }
 
   /** The driver takes an input. The next checks are for it. */

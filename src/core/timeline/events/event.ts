@@ -164,9 +164,9 @@ export interface TimelineEvent {
   /** On a late event of a live timeline: the outages after it. */
   readonly correction?: OutageCorrection;
   /** On the first event of a turn, if the node records its turns. */
-  readonly turn?: TurnRecord;
+  readonly turn?: TurnRecord | undefined;
   /** With recorded turns: the turn that made a message that has waited for the disk, or the latest one that asked for a disk write. */
-  readonly cause?: TurnCause;
+  readonly cause?: TurnCause | undefined;
   /** With recorded turns, on a leader's `entries-appended`: the requests that got an entry in that turn, except those of a steady load. */
   readonly accepted?: readonly AcceptedRequest[];
   /** On a client's further attempt and on the end of its request, if the client records it: what the clerk acted on. */
