@@ -41,7 +41,7 @@ export async function readLastWrite(
 
 /**
  * The contents of the disks of nodes that are down, without those that cannot be read. One worker reads them all, because starting
- * a worker takes longer than reading a usual disk.
+ * a worker takes longer than reading a usual disk. If it breaks, each missing disk gets its own, so that one cannot hide the others.
  */
 export async function readDatabases(
   nodes: readonly NodeId[],
@@ -57,8 +57,10 @@ export async function readDatabases(
       databases.set(id, await handle.ask((control) => control.read(options), DATABASE_TIMEOUT_S));
     }),
   );
+  const missing = handle.failure !== undefined && nodes.length > 1 ? nodes.filter((id) => !databases.has(id)) : [];
   handle.terminate();
-  return databases;
+  const retried = await Promise.all(missing.map((id) => readDatabases([id], cluster, createWorker)));
+  return new Map([databases, ...retried].flatMap((some) => [...some]));
 }
 
 /**

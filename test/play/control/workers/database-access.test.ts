@@ -5,7 +5,8 @@ import { readDatabases } from '../../../../src/play/control/workers/database-acc
 import { databaseName } from '../../../../src/play/control/workers/node-database.ts';
 import { ThreadWorker } from '../../../support/thread-worker.ts';
 
-it('reads the disks of a cluster in one worker, and leaves out only the one that is damaged', async () => {
+/** Reads three disks, of which that of n2 is damaged. `breaks` says whether the worker with that number breaks. */
+async function read(breaks = (_number: number) => false) {
   const simulator = new Simulator({ seed: 1, config: { ...defaultRunConfig, nodes: 3 } });
   simulator.advance(2_000_000);
   simulator.act({ type: 'kill', node: 'n2' });
@@ -13,11 +14,28 @@ it('reads the disks of a cluster in one worker, and leaves out only the one that
   const { disks } = simulator;
   const databases = new Map([...disks].map(([node, disk]) => [databaseName('one', node), disk]));
   let workers = 0;
-  const read = await readDatabases(['n1', 'n2', 'n3'], 'one', (name) => {
+  const contents = await readDatabases(['n1', 'n2', 'n3'], 'one', (name) => {
+    const worker = new ThreadWorker(name, databases);
     workers += 1;
-    return ThreadWorker.as(new ThreadWorker(name, databases));
+    if (breaks(workers)) queueMicrotask(() => worker.break('out of memory'));
+    return ThreadWorker.as(worker);
   });
-  expect(read).toEqual(new Map(['n1', 'n3'].map((node) => [node, disks.get(node)?.load()])));
-  expect(read.get('n1')?.entries).toHaveLength(1);
+  return { contents, workers, healthy: new Map(['n1', 'n3'].map((node) => [node, disks.get(node)?.load()])) };
+}
+
+it('reads the disks of a cluster in one worker, and leaves out only the one that is damaged', async () => {
+  const { contents, workers, healthy } = await read();
+  expect(contents).toEqual(healthy);
+  expect(contents.get('n1')?.entries).toHaveLength(1);
   expect(workers).toBe(1);
+});
+
+it('still reads the healthy disks if that worker breaks', async () => {
+  const { contents, healthy } = await read((number) => number === 1);
+  expect(contents).toEqual(healthy);
+});
+
+it('gives up if every worker breaks', async () => {
+  const { contents, workers } = await read(() => true);
+  expect([contents.size, workers]).toEqual([0, 4]);
 });
