@@ -113,7 +113,7 @@ export class Timeline {
     return this.#hasMovedEvents;
   }
 
-  /** With `packs: false` it is faster. The events then take ten times the memory, until {@link packOlder} or later calls catch up. */
+  /** With `packs: false` it is faster. The blocks then stay unpacked until {@link packOlder} or later calls catch up. */
   append(events: readonly TimelineEvent[], { packs = true } = {}): void {
     const blocks = this.#blocks;
     let position = this.#passInherited(events);
@@ -170,7 +170,7 @@ export class Timeline {
     return this.#blocks.slice(from, to);
   }
 
-  /** Packs a few of the blocks that {@link append} has left unpacked. Returns false if there was none. */
+  /** Packs a few of the blocks that {@link append} has left unpacked. Returns false if there was none, or no packer. */
   packOlder(): boolean {
     return this.#blocks.packOlder();
   }
@@ -197,6 +197,8 @@ export class Timeline {
   fork(config: RunConfig, sharedUntilUs: number): Timeline {
     const { maxEvents, first } = this;
     const { maxArchivedEvents, getPacker } = this.#options;
+    // Otherwise both timelines would have to pack the same blocks.
+    while (this.packOlder());
     const blocks = this.#blocks.copyBefore(sharedUntilUs);
     // A replay would keep more events than this timeline still has of that part.
     const isTooShort = first > 0 && (blocks?.end ?? 0) - first < maxEvents / 2;

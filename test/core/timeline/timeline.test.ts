@@ -126,6 +126,13 @@ describe('A timeline', () => {
     await fc.assert(property, { numRuns: 5 });
   }, 60_000);
 
+  it('leaves a fork no blocks to pack', () => {
+    const timeline = new Timeline(defaultRunConfig, { getPacker: () => packer });
+    timeline.append(events(0, 40_000), { packs: false });
+    const fork = timeline.fork(defaultRunConfig, Infinity);
+    expect([fork.length, fork.packOlder()]).toEqual([36_864, false]);
+  });
+
   it('finds the last event at or before a moment', () => {
     const at = (atUs: number): TimelineEvent => ({ atUs, actor: 'n1', event: { type: 'timer-set', deadlineUs: 0 } });
     const timeline = new Timeline(defaultRunConfig, { maxEvents: 4 });

@@ -139,7 +139,7 @@ export class BlockList {
     return block.first + firstWhere(events.length, (place) => (events[place]?.atUs ?? 0) > atUs) - 1;
   }
 
-  /** Packs the oldest blocks that are due, a few at a time. Returns false if none was. */
+  /** Packs the oldest blocks that are due, a few at a time. Returns false if it has packed none. */
   packOlder(): boolean {
     const packer = this.#getPacker?.();
     const { length } = this.#full;

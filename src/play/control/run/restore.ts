@@ -48,9 +48,11 @@ export async function restoreFromDatabases(
   return substitute ?? restored;
 }
 
-/** The replay packs nothing, because that would be a fifth of a long reload. It happens here, in steps that leave the picture smooth. */
+/** The replay packs no block, because that would be a fifth of a long reload. It happens here, in steps that leave the picture smooth. */
 function packLater(timeline: Timeline): void {
-  setTimeout(() => timeline.packOlder() && packLater(timeline), PACK_EVERY_MS);
+  const step = (): void => void setTimeout(() => timeline.packOlder() && step(), PACK_EVERY_MS);
+  // A timeline does without its packer until that has loaded.
+  import('../../../core/timeline/events/packed-events.ts').then(step, () => undefined);
 }
 
 function endsByHand({ actions }: Run): boolean {
@@ -96,7 +98,7 @@ async function restoreFromRecording(saved: SavedRun, options: RestoreOptions): P
  * therefore stopped at or after max(T - L, w), and wrote nothing later. A power failure just after max(T - L, w) gives
  * exactly the disks that are there. The saved clock can only make it later.
  *
- * Rejects if the run is longer than {@link MAX_RUN_US}.
+ * The blocks of the timeline are not packed yet. Rejects if the run is longer than {@link MAX_RUN_US}.
  */
 export async function restoreCluster(
   saved: SavedRun,

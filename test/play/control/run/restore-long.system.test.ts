@@ -73,7 +73,6 @@ describe('restoring a long run', () => {
 
   it('returns before it packs the events, and then packs them although the clock stands', async () => {
     const run = runOf(400, [{ atUs: 400 * SECOND_US, action: { type: 'kill', node: 'n1' } }]);
-    await import('../../../../src/core/timeline/events/packed-events.ts');
     vi.useFakeTimers({ toFake: ['setTimeout'] });
     onTestFinished(() => void vi.useRealTimers());
     const saved = { cluster: 'one', run, marks: new Map(), recording: undefined };
@@ -85,6 +84,7 @@ describe('restoring a long run', () => {
     const { timeline } = restored;
     const countUnpacked = (): number => timeline.blocks.all.filter(({ events }) => Array.isArray(events)).length;
     expect(countUnpacked()).toBeGreaterThan(40);
+    await vi.waitUntil(() => vi.getTimerCount() > 0, 60_000);
     await vi.advanceTimersByTimeAsync(10_000);
     expect(countUnpacked()).toBeLessThanOrEqual(3);
     expect(vi.getTimerCount()).toBe(0);
