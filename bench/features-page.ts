@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { Locator, Page } from 'playwright-core';
 import type { Inputs, TimeFeature } from './features-inputs.ts';
 import { timeRuns } from './features-runs.ts';
-import { openPage, waitUntilDrawn } from './page-probe.ts';
+import { openPage, waitUntilDrawn, waitUntilPresent } from './page-probe.ts';
 import { withBuiltSite } from './page-site.ts';
 
 /** The lab takes no more, so its larger input is not ten times as large. */
@@ -28,7 +28,7 @@ export function timePage(inputs: Inputs, timeFeature: TimeFeature): Promise<void
       await withPage((page) =>
         time(`open ${feature}`, async () => {
           await page.getByLabel('Open file', { exact: true }).setInputFiles(join(inputs.folder, file));
-          await resultOf(page).first().waitFor();
+          await waitUntilPresent(resultOf(page).filter({ visible: true }));
         }),
       );
     }
@@ -36,19 +36,19 @@ export function timePage(inputs: Inputs, timeFeature: TimeFeature): Promise<void
     await withPage((page) =>
       time('analyze logs of 3 entries', async () => {
         await page.goto(`${url}#logs=${encodeURIComponent(logs)}`);
-        await page.locator('.editor-answers[aria-busy="false"]').waitFor();
+        await waitUntilPresent(page.locator('.editor-answers[aria-busy="false"]'));
       }),
     );
     await withPage(async (page) => {
       const ended = page.locator('.lab progress.done');
       await time('lab timeouts of 3 nodes', async () => {
         await page.goto(`${url}?lab=timeouts&nodes=${Math.min(3 * inputs.scale, MAX_LAB_NODES)}`);
-        await ended.waitFor({ state: 'attached' });
+        await waitUntilPresent(ended);
       });
       await time('measure it again', async () => {
         await page.getByRole('button', { name: 'Measure', exact: true }).click();
         await ended.waitFor({ state: 'detached' });
-        await ended.waitFor({ state: 'attached' });
+        await waitUntilPresent(ended);
       });
     });
   });
@@ -106,7 +106,7 @@ async function timeRun(page: Page, { lesson }: Inputs, time: TimeFeature): Promi
     await time(`export it as ${await format.textContent()}`, async () => {
       await format.click();
       await waitUntilDrawn(page);
-      await saveButtonOf(page).waitFor();
+      await waitUntilPresent(saveButtonOf(page));
     });
   }
 }
@@ -114,7 +114,7 @@ async function timeRun(page: Page, { lesson }: Inputs, time: TimeFeature): Promi
 async function exportReport(page: Page): Promise<void> {
   await page.getByRole('button', { name: 'Share and export' }).first().click();
   await page.getByRole('tab', { name: /^Event timeline/ }).click();
-  await saveButtonOf(page).waitFor();
+  await waitUntilPresent(saveButtonOf(page));
 }
 
 async function timeEpisodes(page: Page, { episodes }: Inputs, time: TimeFeature): Promise<void> {

@@ -1,4 +1,5 @@
-import type { Browser, CDPSession, Page } from 'playwright-core';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Browser, CDPSession, Locator, Page } from 'playwright-core';
 import type { ClusterControl } from '../src/play/control/cluster-control.ts';
 
 declare global {
@@ -61,4 +62,10 @@ export async function readMetric(session: CDPSession, name: string): Promise<num
 
 export async function waitUntilDrawn(page: Page): Promise<void> {
   await page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve))));
+}
+
+/** Playwright's `waitFor` soon looks only every 500 ms, which would count as the page's time. */
+export async function waitUntilPresent(locator: Locator): Promise<void> {
+  const deadline = AbortSignal.timeout(300_000);
+  while ((await locator.count()) === 0) await sleep(25, undefined, { signal: deadline });
 }
