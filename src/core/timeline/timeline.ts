@@ -236,12 +236,11 @@ export class Timeline {
   #archiveOldest(): void {
     const blocks = this.#blocks;
     const boundIndex = this.length - this.maxEvents;
-    // The oldest block needs its keyframe.
-    while (this.first < Math.max(boundIndex, this.#archivedBefore) || blocks.oldest.keyframe === undefined) {
+    while (this.first < Math.max(boundIndex, this.#archivedBefore)) {
+      let index = this.first;
       const oldest = blocks.takeOldest();
-      if (oldest === undefined) break;
-      let index = oldest.first;
-      for (const event of eventsOf(oldest)) this.archive.add(event, index++);
+      if (oldest.length === 0) break;
+      for (const block of oldest) for (const event of eventsOf(block)) this.archive.add(event, index++);
       // After an early drop, a request from that block can still be open.
       this.#requests?.index.forgetBefore(this.first > this.#archivedBefore ? this.first : boundIndex);
     }

@@ -112,11 +112,15 @@ describe('A timeline', () => {
     const all = events(0, 220_000);
     const step = fc.record({ count: fc.integer({ min: 1, max: 4 }), packs: fc.boolean(), catchUps: fc.nat(1) });
     const property = fc.property(fc.array(step, { minLength: 6, maxLength: 6 }), async (steps) => {
-      const timeline = new Timeline(defaultRunConfig, { maxEvents: 37_000, getPacker: () => packer });
+      const options = { maxEvents: 45_000, getPacker: () => packer };
+      const [timeline, prompt] = [new Timeline(defaultRunConfig, options), new Timeline(defaultRunConfig, options)];
       for (const { count, packs, catchUps } of steps) {
-        timeline.append(all.slice(timeline.length, timeline.length + 9_001 * count), { packs });
+        const next = all.slice(timeline.length, timeline.length + 9_001 * count);
+        prompt.append(next);
+        timeline.append(next, { packs });
         for (let call = 0; call < catchUps; call += 1) timeline.packOlder();
         const { first, length } = timeline;
+        expect(first).toBe(prompt.first);
         for (const index of [first - 1, Math.floor((first + length - 1) / 2), length - 1]) {
           expect(logSize(timeline, index)).toBe(index + 1);
           if (index >= first) expect(timeline.at(index)).toEqual(all[index]);

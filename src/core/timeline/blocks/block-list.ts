@@ -3,7 +3,7 @@ import { fold } from '../view/fold.ts';
 import { firstWhere } from '../../base/first-where.ts';
 import type { View } from '../view/view.ts';
 import { type Block, eventsOf, PackedBlock } from './block.ts';
-import type { GetPacker } from './packer.ts';
+import type { GetPacker, Packer } from './packer.ts';
 
 /** The blocks of a short timeline stay as they are, because packing takes longer than folding. */
 const MAX_UNPACKED_BLOCKS = 8;
@@ -82,11 +82,17 @@ export class BlockList {
     this.#open.events.push(...events);
   }
 
-  /** Removes the oldest block, unless it is the only one. */
-  takeOldest(): Block | undefined {
-    const [oldest, ...others] = this.#full;
-    this.#full = others;
-    return oldest;
+  /**
+   * Removes and returns the oldest block, unless it is the only one. The next one goes with it if packing takes its keyframe. That also
+   * holds before it is packed, so that the events that are held do not depend on when that happens.
+   */
+  takeOldest(): readonly Block[] {
+    const next = this.#full[1];
+    const isPair =
+      next !== undefined && (next.keyframe === undefined || (this.#packer() !== undefined && this.#isOdd(next)));
+    const taken = this.#full.slice(0, isPair ? 2 : 1);
+    this.#full = this.#full.slice(taken.length);
+    return taken;
   }
 
   /** Returns a list that later changes of this one do not affect. */
@@ -141,9 +147,9 @@ export class BlockList {
 
   /** Packs the oldest blocks that are due, a few at a time. Returns false if it has packed none. */
   packOlder(): boolean {
-    const packer = this.#getPacker?.();
+    const packer = this.#packer();
+    if (packer === undefined) return false;
     const { length } = this.#full;
-    if (packer === undefined || length < MAX_UNPACKED_BLOCKS) return false;
     let left = PACKED_PER_CALL;
     this.#full = this.#full.map((block, place) => {
       const { first, events, keyframe } = block;
@@ -151,10 +157,19 @@ export class BlockList {
       left -= 1;
       const packed = new PackedBlock(events, packer);
       if (packed.busyActors.size > 0) this.#lastBusy = { first, events: packer.dropIdleEnd(events) };
-      const keepsKeyframe = place === 0 || Math.floor(first / this.blockEvents) % 2 === 0;
+      const keepsKeyframe = place === 0 || !this.#isOdd(block);
       return { ...block, events: packed, keyframe: keepsKeyframe ? keyframe : undefined };
     });
     return left < PACKED_PER_CALL;
+  }
+
+  /** Undefined while the list is too short to be packed. */
+  #packer(): Packer | undefined {
+    return this.#full.length < MAX_UNPACKED_BLOCKS ? undefined : this.#getPacker?.();
+  }
+
+  #isOdd({ first }: Block): boolean {
+    return Math.floor(first / this.blockEvents) % 2 === 1;
   }
 }
 
