@@ -1,7 +1,6 @@
 import type { ReactNode } from 'react';
 import { hasDeviceNames } from '../../../play/narration/names/devices.ts';
 import { flushSync } from 'react-dom';
-import { createRoot } from 'react-dom/client';
 import { drawDiagram } from '../../views/diagram/draw.ts';
 import { drawEpisodes } from '../../views/diagram/draw-episodes.ts';
 import { runEpisodesOf } from '../../views/timeline/run-episodes.ts';
@@ -12,7 +11,7 @@ import { PlaygroundContext, type PlaygroundContextValue } from '../../state/hook
 import { headlineOf } from '../../../play/narration/moment/headline.ts';
 import { stageLayoutOf } from '../../views/stage/layout.ts';
 import { roomOf } from '../../views/stage/room.ts';
-import { createInk } from '../../widgets/ink.ts';
+import { createOffscreen } from '../../widgets/offscreen.ts';
 import { createOutlines, drawMessages, drawTimers } from '../../views/stage/motion.ts';
 import { IslandMark, NetworkLayer } from '../../views/stage/network-layer.tsx';
 import { DeviceLabel, LeaseBadge, WriteBadge } from '../../views/stage/node-mark.tsx';
@@ -26,9 +25,8 @@ import { LogsDrawing } from './logs-drawing.tsx';
 import { layOutLogs } from './logs-layout.ts';
 import { framePicture, type Picture } from '../../widgets/picture.ts';
 import type { Theme } from '../../widgets/theme.ts';
-import { standaloneMarkup } from '../../widgets/standalone-svg.ts';
 import { measureText, SvgContext } from '../../widgets/svg-context.ts';
-import { MONO, SANS } from '../../widgets/svg-values.ts';
+import { MONO } from '../../widgets/svg-values.ts';
 import { secondsOf } from '../../../core/base/text.ts';
 import { WaitingPicture } from '../../views/waiting/waiting-picture.tsx';
 import { findMoment } from '../../../core/timeline/timeline.ts';
@@ -54,33 +52,16 @@ export interface Drawer {
   dispose(): void;
 }
 
-/**
- * Draws pictures whose size does not depend on the window. The drawing is on the page, but out of sight, because the browser
- * computes its look from the style sheets.
- */
+/** Draws pictures whose size does not depend on the window. */
 export async function createDrawer(context: PlaygroundContextValue, theme: Theme): Promise<Drawer> {
-  // Texts are measured in them. If the server does not deliver one, the next font that the style names is used.
-  // The default text is a space, which the file of every script has.
-  await Promise.allSettled([SANS, MONO].map((family) => document.fonts.load(`14px ${family}`, 'a')));
   await Promise.all([IslandMark.load(), WriteBadge.load(), LeaseBadge.load(), DeviceLabel.load(), NameTags.load()]);
   const isMap = drawnViewOf(context.store.getState()) === 'map';
   const drawMap = isMap ? await (await import('../../views/map/map-picture.tsx')).loadMapPicture() : undefined;
-  const box = document.createElement('div');
-  const canvas = document.createElement('div');
-  box.inert = true;
-  box.dataset['theme'] = theme;
-  box.style.cssText = `position: fixed; left: -${2 * WIDTH}px; top: 0; color: var(--ink)`;
-  canvas.style.cssText = `width: ${WIDTH}px; height: ${HEIGHT}px`;
-  box.append(canvas);
-  document.body.append(box);
+  const { box, ink, render, dispose } = await createOffscreen(theme, WIDTH, HEIGHT);
   const store = createPlaygroundStore(context.store.getState());
-  const root = createRoot(canvas);
-  const { ink, dispose } = createInk(box, () => undefined);
   const markupOf = (drawing: ReactNode): string => {
     const value = { ...context, store, panelStore: store, drawnStore: store };
-    flushSync(() => root.render(<PlaygroundContext value={value}>{drawing}</PlaygroundContext>));
-    const svg = canvas.querySelector('svg');
-    return svg === null ? '' : standaloneMarkup(svg);
+    return render(<PlaygroundContext value={value}>{drawing}</PlaygroundContext>);
   };
 
   const drawRing = (playground: Playground): string => {
@@ -153,11 +134,7 @@ export async function createDrawer(context: PlaygroundContextValue, theme: Theme
       const markup = markupOf(<LogsDrawing view={view} layout={layout} />);
       return framePicture({ ...frame, width: layout.width, height: layout.height, markup });
     },
-    dispose() {
-      root.unmount();
-      dispose();
-      box.remove();
-    },
+    dispose,
   };
 }
 

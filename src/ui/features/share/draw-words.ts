@@ -4,6 +4,7 @@ import type { Narrated } from '../../../play/narration/narrated.ts';
 import type { Ink } from '../../widgets/ink.ts';
 import { measureText } from '../../widgets/svg-context.ts';
 import { escapeXml, hexOf, SANS } from '../../widgets/svg-values.ts';
+import { wrapText } from '../../widgets/wrap-text.ts';
 
 /** The places and sizes are those of stage.css, in pixels. */
 const MARGIN = 24;
@@ -15,7 +16,7 @@ const CAPTION_LINE = 22;
 export function drawWords(narrated: Narrated, width: number, height: number, ink: Ink): string {
   const { title, detail, isBroken } = headlineOf(narrated);
   const fill = (color: string): string => `fill="${hexOf(ink(`var(--${color})`))}"`;
-  const details = wrap(detail, `14px ${SANS}`, DETAIL_WIDTH).map(
+  const details = wrapText(detail, `14px ${SANS}`, DETAIL_WIDTH).map(
     (line, place) =>
       `<text x="${MARGIN}" y="${62 + 18 * place}" font-size="14" ${fill('ink-soft')}>${escapeXml(line)}</text>`,
   );
@@ -31,21 +32,10 @@ export function drawWords(narrated: Narrated, width: number, height: number, ink
   return `<g font-family="${SANS}" ${fill('ink')}>${[headline, ...details, ...caption].join('')}</g>`;
 }
 
-/** SVG breaks no lines. */
-function wrap(text: string, font: string, width: number): readonly string[] {
-  const lines: string[] = [];
-  for (const word of text.split(' ')) {
-    const last = lines.at(-1);
-    const fits = last !== undefined && measureText(`${last} ${word}`, font).width <= width;
-    lines.push(fits ? `${lines.pop()} ${word}` : word);
-  }
-  return lines;
-}
-
 /** Breaks a text into as few lines as possible, which are about equally long. */
 function wrapEvenly(text: string, font: string, width: number): readonly string[] {
-  const { length } = wrap(text, font, width);
+  const { length } = wrapText(text, font, width);
   let narrower = measureText(text, font).width / length;
-  while (narrower < width && wrap(text, font, narrower).length > length) narrower += 16;
-  return wrap(text, font, Math.min(width, narrower));
+  while (narrower < width && wrapText(text, font, narrower).length > length) narrower += 16;
+  return wrapText(text, font, Math.min(width, narrower));
 }
