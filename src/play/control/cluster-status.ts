@@ -5,6 +5,7 @@ import type { Timeline } from '../../core/timeline/timeline.ts';
 import { membershipIn, presentConfiguration } from '../../core/timeline/view/membership.ts';
 import type { RunConfig } from '../../core/run/run.ts';
 import { leaderOf } from '../../core/timeline/view/selectors.ts';
+import { stallsIn } from '../../core/timeline/view/stalls.ts';
 import { lastIndexOf } from '../../core/timeline/view/view.ts';
 import { hasAllKeys } from '../../core/timeline/view/known-keys.ts';
 import type { ClockStatus } from './clock-status.ts';
@@ -63,6 +64,7 @@ export function statusOf(timeline: Timeline, clock: ClockStatus, seed: number, c
   }));
   return {
     ...status,
+    stalls: stallsIn(view, clock.nowUs),
     timingWarning,
     waiting,
     ...(view.otherOutages && { otherOutages: view.otherOutages }),

@@ -3,6 +3,7 @@ import type { Regions } from '../../core/regions/regions.ts';
 import type { Membership } from '../../core/timeline/view/membership.ts';
 import type { RunConfig } from '../../core/run/run.ts';
 import type { AffectedRequest } from '../../core/timeline/request-queries/affected-requests.ts';
+import type { Stall } from '../../core/timeline/view/stalls.ts';
 import type { LeaderChange, MessageView, View } from '../../core/timeline/view/view.ts';
 import type { ClockStatus } from './clock-status.ts';
 
@@ -42,6 +43,8 @@ export interface ClusterStatus {
   readonly interruptions: View['interruptions'];
   /** The last outages of a real cluster whose end the page did not see, or that came before the first election that it saw. */
   readonly otherOutages?: NonNullable<View['otherOutages']>;
+  /** The last times in which a write waited and none succeeded, oldest first, also those that outages explain. */
+  readonly stalls: readonly Stall[];
   readonly nodes: readonly NodeStatus[];
   /** The leader's configuration. Without a leader, that of the node with the most up-to-date log. */
   readonly configuration: Configuration;

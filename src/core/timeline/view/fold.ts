@@ -22,6 +22,8 @@ import type { RunConfig } from '../../run/run.ts';
 import { noTermHues } from './term-hues.ts';
 import { changeWorld, initialWorld, withoutMachine, type World } from '../../run/world.ts';
 import { foldOutages } from './fold-outages.ts';
+import { foldStalls } from './fold-stalls.ts';
+import { noStalls } from './stalls.ts';
 import { foldContact } from './contact.ts';
 import { continuesMove } from '../../run/waiting.ts';
 import { foldFormerSides } from './former-sides.ts';
@@ -48,6 +50,7 @@ export function initialView(config: RunConfig, termHues = noTermHues): View {
     leaderChanges: [],
     interruptions: [],
     traffic: { pending: 0, failed: 0, misdirected: [] },
+    stalls: noStalls,
     termHues,
     ...((config.noOp === false || !rulesOf(config.sabotages).appendsNoOp()) && { lacksNoOp: true }),
     ...(config.sabotages && { sabotages: config.sabotages }),
@@ -70,11 +73,12 @@ export function fold(view: View, events: readonly TimelineEvent[]): View {
 export function foldInto(draft: Draft, event: TimelineEvent): void {
   draft.atUs = event.atUs;
   draft.eventCount += 1;
-  const { world } = draft;
+  const { world, applied } = draft;
   foldEvent(draft, event);
   foldContact(draft, event);
   foldOutsideFaults(draft, event);
   foldOutages(draft, event, world);
+  foldStalls(draft, event, world, applied);
   if (draft.eventCount % SWEEP_EVERY === 0) sweepMessages(draft);
 }
 

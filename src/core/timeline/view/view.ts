@@ -14,6 +14,7 @@ import {
   type Sighting,
 } from '../events/outage-types.ts';
 import type { AppliedEntries } from './fold-applied.ts';
+import type { StallRecord } from './stalls.ts';
 import type { TermHues } from './term-hues.ts';
 import type { World } from '../../run/world.ts';
 import type { SabotageName } from '../../raft/rules.ts';
@@ -71,6 +72,7 @@ export interface View {
    * last outage began. `misdirected` names the last {@link MAX_MISDIRECTED} that went to the former leader first.
    */
   readonly traffic: { readonly pending: number; readonly failed: number; readonly misdirected: readonly string[] };
+  readonly stalls: StallRecord;
 }
 
 /** The latest committed configuration, which has held since `index` or longer. */
@@ -329,6 +331,7 @@ export function openDraft(view: View): Draft {
     hasHearing: view.hasHearing,
     absence: view.absence,
     traffic: view.traffic,
+    stalls: view.stalls,
     applied: view.applied,
     move: view.move,
     formerSides: view.formerSides,
@@ -368,6 +371,7 @@ export function closeDraft(draft: Draft): View {
     ...(draft.hasHearing && { hasHearing: true }),
     ...(draft.absence && { absence: draft.absence }),
     traffic,
+    stalls: draft.stalls,
     ...(draft.applied && { applied: draft.applied }),
     ...(draft.move && { move: draft.move }),
     ...(draft.formerSides && { formerSides: draft.formerSides }),

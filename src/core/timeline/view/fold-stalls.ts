@@ -1,0 +1,122 @@
+import { parseCommand } from '../../kv/parse-command.ts';
+import { isClientActor } from '../../run/client-actor.ts';
+import type { World } from '../../run/world.ts';
+import type { EventBody, TimelineEvent } from '../events/event.ts';
+import { addStall, advanceWait, MAX_STALLS, STALL_US, stallOf, type StallRecord } from './stalls.ts';
+import { type Draft, type Mutable, own } from './view.ts';
+
+// A stall is measured from the requests alone, so that it shows every fault, also one under which the leader keeps its majority.
+//
+// A wait begins when a write waits and none has succeeded since. It ends with the next success. A client that gives up a write sends
+// its next one a moment later, so a pause in which no write waits ends the wait only after a whole second, and then at its start. The
+// wait is a stall once writes have waited in it for longer than a second, and longer than the shortest upper election timeout.
+//
+// The fold notices the end of a pause only at the next event that concerns it. So the result does not depend on heartbeats, which an
+// archive lacks.
+
+type Ending = 'committed' | 'failed' | 'unknown';
+
+/** Follows the waiting writes, after the event was folded in. `worldBefore` and `appliedBefore` are those before it. */
+export function foldStalls(
+  draft: Draft,
+  { actor, event }: TimelineEvent,
+  worldBefore: World,
+  appliedBefore: Draft['applied'],
+): void {
+  let ending: Ending | undefined;
+  if (event.type === 'request-submitted') openWrite(draft, event);
+  else if (event.type === 'request-ended') ending = closeWrite(draft, event);
+  else if (event.type === 'message-sent') noteClient(draft, actor, event);
+  else if (event.type === 'applied' && draft.applied !== appliedBefore && isOtherWrite(draft, event)) {
+    ending = 'committed';
+  }
+  const { wait, waiting } = draft.stalls;
+  const isWaiting = waiting > 0 && countsWaits(draft);
+  const isSame = wait === undefined ? !isWaiting : wait.isWaiting === isWaiting && ending === undefined;
+  if (!isSame || (wait?.isWaiting === true && draft.world !== worldBefore)) {
+    changeWait(draft, worldBefore, isWaiting, ending);
+  }
+}
+
+function ownStalls(draft: Draft): Mutable<StallRecord> {
+  const stalls = own(draft, draft.stalls);
+  draft.stalls = stalls;
+  return stalls;
+}
+
+/** A write for one named node can wait for that node while the cluster is healthy. Its success counts all the same. */
+function openWrite(draft: Draft, { requestId, operation }: Extract<EventBody, { type: 'request-submitted' }>): void {
+  if (operation.type === 'get' || draft.stalls.writes.has(requestId)) return;
+  const stalls = ownStalls(draft);
+  stalls.writes = stalls.writes.set(requestId, operation.node === undefined);
+  if (operation.node === undefined) stalls.waiting += 1;
+}
+
+function closeWrite(
+  draft: Draft,
+  { requestId, outcome }: Extract<EventBody, { type: 'request-ended' }>,
+): Ending | undefined {
+  const hasWaited = draft.stalls.writes.get(requestId);
+  if (hasWaited === undefined) return undefined;
+  const stalls = ownStalls(draft);
+  stalls.writes = stalls.writes.delete(requestId);
+  if (hasWaited) stalls.waiting -= 1;
+  return hasWaited || outcome.type === 'committed' ? outcome.type : undefined;
+}
+
+function noteClient(draft: Draft, actor: string, { message }: Extract<EventBody, { type: 'message-sent' }>): void {
+  // A node forwards the requests of all clients.
+  if (message.type !== 'client-request' || !isClientActor(actor)) return;
+  const clients = draft.stalls.clients.add(ownerOf(message.command.client));
+  if (clients !== draft.stalls.clients) ownStalls(draft).clients = clients;
+}
+
+/** The events of a real cluster have no outcomes of other clients, so their write succeeds when the first node applies it. */
+function isOtherWrite({ stalls }: Draft, { entry, isDuplicate }: Extract<EventBody, { type: 'applied' }>): boolean {
+  if (stalls.wait === undefined || isDuplicate || entry.type !== 'command') return false;
+  return !stalls.clients.has(ownerOf(parseCommand(entry.command)?.client ?? ''));
+}
+
+/** A page adds to its name after a dot for the clients of its load. */
+function ownerOf(client: string): string {
+  const dot = client.indexOf('.');
+  return dot === -1 ? client : client.slice(0, dot);
+}
+
+/** Returns false during the wait for the first leader, during moves by hand, and in a blind spot. */
+function countsWaits({ leadership, leaderChanges, world }: Draft): boolean {
+  const last = leaderChanges.at(-1);
+  const awaitsFirstLeader =
+    last === undefined ? leadership.lostUs === 0 : last.lostUs === 0 && last.committedUs === undefined;
+  return !awaitsFirstLeader && world.byHand !== true && leadership.state !== 'unknown';
+}
+
+function changeWait(draft: Draft, worldBefore: World, isWaiting: boolean, ending: Ending | undefined): void {
+  const { atUs } = draft;
+  const stalls = ownStalls(draft);
+  let wait = stalls.wait && advanceWait(stalls.wait, worldBefore, atUs);
+  const hasLapsed = wait !== undefined && atUs - wait.sinceUs >= STALL_US;
+  if (wait !== undefined && (hasLapsed || ending === 'committed')) {
+    if (wait.isStall) {
+      const stall = stallOf(wait, hasLapsed ? wait.sinceUs : atUs, draft);
+      stalls.ended = [...stalls.ended, stall].slice(-MAX_STALLS);
+      stalls.totals = addStall(stalls.totals, stall);
+    }
+    wait = undefined;
+  } else if (wait !== undefined) {
+    const { failed, unknown } = wait;
+    // A write that ends in a blind spot or by hand did not count as waiting.
+    const counted = wait.isWaiting ? ending : undefined;
+    wait = {
+      ...wait,
+      isWaiting,
+      sinceUs: isWaiting ? atUs : wait.sinceUs,
+      failed: failed + (counted === 'failed' ? 1 : 0),
+      unknown: unknown + (counted === 'unknown' ? 1 : 0),
+    };
+  }
+  if (wait === undefined && isWaiting) {
+    wait = { fromUs: atUs, failed: 0, unknown: 0, isWaiting, sinceUs: atUs, waitedUs: 0, isStall: false };
+  }
+  stalls.wait = wait;
+}

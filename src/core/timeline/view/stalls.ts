@@ -1,0 +1,117 @@
+import { Map as ImmutableMap, Set as ImmutableSet } from 'immutable';
+import type { World } from '../../run/world.ts';
+import { outagesIn, type View } from './view.ts';
+
+/** A time in which a write waits and none succeeds, whatever the reason. `fold-stalls.ts` has the exact rule. */
+export interface Stall {
+  readonly fromUs: number;
+  readonly toUs: number;
+  /** The writes that failed in it, and those that ended with an unknown outcome. */
+  readonly failed: number;
+  readonly unknown: number;
+  /** How much of it lies within outages. */
+  readonly outageUs: number;
+  /** A write still waits at `toUs`. */
+  readonly isOngoing?: true;
+}
+
+export interface StallTotals {
+  readonly count: number;
+  readonly totalUs: number;
+  readonly longestUs: number;
+}
+
+/** The time since a write began to wait without a success. Most end within milliseconds, and are no stall. */
+export interface Wait extends Pick<Stall, 'fromUs' | 'failed' | 'unknown'> {
+  /** Whether a write waits since `sinceUs`, and for how long writes had waited before that. */
+  readonly isWaiting: boolean;
+  readonly sinceUs: number;
+  readonly waitedUs: number;
+  /** It was a stall at `sinceUs`. It stays one, even if the election timeouts grow. */
+  readonly isStall: boolean;
+}
+
+/** What a view knows of stalls. Read it with {@link stallsIn}, because a stall can begin and end between two events. */
+export interface StallRecord {
+  /** The last {@link MAX_STALLS} that have ended, oldest first. */
+  readonly ended: readonly Stall[];
+  /** Of all that have ended. */
+  readonly totals: StallTotals;
+  readonly wait: Wait | undefined;
+  /** The writes without an outcome, by request. False for one that only a named node may answer. */
+  readonly writes: ImmutableMap<string, boolean>;
+  /** How many of them are true. */
+  readonly waiting: number;
+  /** The names in the commands of the clients whose outcomes are among the events. */
+  readonly clients: ImmutableSet<string>;
+}
+
+export const MAX_STALLS = 400;
+
+/** The least wait that is a stall, the pause that ends one, and the least part of one that outages must leave unexplained. */
+export const STALL_US = 1_000_000;
+
+export const noStalls: StallRecord = {
+  ended: [],
+  totals: { count: 0, totalUs: 0, longestUs: 0 },
+  wait: undefined,
+  writes: ImmutableMap(),
+  waiting: 0,
+  clients: ImmutableSet(),
+};
+
+/** The last {@link MAX_STALLS} stalls until `nowUs`, oldest first. */
+export function stallsIn(view: View, nowUs: number): readonly Stall[] {
+  const last = findLastStall(view, nowUs);
+  return last === undefined ? view.stalls.ended : [...view.stalls.ended, last].slice(-MAX_STALLS);
+}
+
+/** If outages explain a stall, only they are told. So a plain failover is not told twice. */
+export function isToldStall({ fromUs, toUs, outageUs }: Stall): boolean {
+  return toUs - fromUs - outageUs >= STALL_US;
+}
+
+export function toldStallsIn(view: View, nowUs: number): readonly Stall[] {
+  return stallsIn(view, nowUs).filter(isToldStall);
+}
+
+/** Counts all stalls until `nowUs`, also those that outages explain. */
+export function totalStalls(view: View, nowUs: number): StallTotals {
+  const last = findLastStall(view, nowUs);
+  return last === undefined ? view.stalls.totals : addStall(view.stalls.totals, last);
+}
+
+export function addStall({ count, totalUs, longestUs }: StallTotals, { fromUs, toUs }: Stall): StallTotals {
+  return { count: count + 1, totalUs: totalUs + toUs - fromUs, longestUs: Math.max(longestUs, toUs - fromUs) };
+}
+
+/** The stall that the fold has not ended yet, as it is at `nowUs`. */
+export function findLastStall(view: View, nowUs: number): Stall | undefined {
+  const wait = view.stalls.wait && advanceWait(view.stalls.wait, view.world, nowUs);
+  if (wait?.isStall !== true) return undefined;
+  const stall = stallOf(wait, wait.sinceUs, view);
+  return wait.isWaiting ? { ...stall, isOngoing: true } : stall;
+}
+
+/** Returns the wait at a later moment, if nothing happens until then. */
+export function advanceWait(wait: Wait, world: World, nowUs: number): Wait {
+  if (!wait.isWaiting || nowUs <= wait.sinceUs) return wait;
+  const waitedUs = wait.waitedUs + nowUs - wait.sinceUs;
+  // Where elections are slow on purpose, as between continents, so are writes.
+  const isStall =
+    wait.isStall ||
+    (waitedUs > STALL_US &&
+      Object.values(world.machines).some(({ timing }) => waitedUs > timing.electionTimeoutMs.max * 1_000));
+  return { ...wait, sinceUs: nowUs, waitedUs, isStall };
+}
+
+export function stallOf({ fromUs, failed, unknown }: Wait, toUs: number, view: View): Stall {
+  let [outageUs, countedUs] = [0, fromUs];
+  // Outages can overlap each other.
+  for (const outage of outagesIn(view, toUs).toSorted((one, other) => one.fromUs - other.fromUs)) {
+    const endUs = Math.min(outage.toUs, toUs);
+    outageUs += Math.max(0, endUs - Math.max(outage.fromUs, countedUs));
+    countedUs = Math.max(countedUs, endUs);
+  }
+  return { fromUs, toUs, failed, unknown, outageUs };
+}
