@@ -67,11 +67,30 @@ export function secondsOf(us: number): string {
   return (us / 1_000_000).toFixed(3);
 }
 
-/** Formats microseconds as a duration: `0.4 ms`, `47 ms` or `1.25 s`. */
+/** From here on a time is told in larger units than seconds. */
+export const HOUR_US = 3_600_000_000;
+
+/** The whole days, hours and minutes, from the largest unit that is not 0. */
+function listLargeUnits(us: number): readonly string[] {
+  const minutes = Math.floor(us / 60_000_000);
+  const days = Math.floor(minutes / 1_440);
+  return [...(days > 0 ? [pluralize(days, 'day')] : []), `${Math.floor(minutes / 60) % 24} h`, `${minutes % 60} min`];
+}
+
+/** Formats microseconds as a moment, which keeps its decimals however late it is: `1.25 s` or `2 days 0 h 5 min 1.25 s`. */
+export function momentOf(us: number, decimals: number): string {
+  if (us < HOUR_US) return `${(us / 1_000_000).toFixed(decimals)} s`;
+  // Rounded first, so that no minute has 60 seconds.
+  const stepUs = 10 ** (6 - decimals);
+  const roundedUs = Math.round(us / stepUs) * stepUs;
+  return `${listLargeUnits(roundedUs).join(' ')} ${momentOf(roundedUs % 60_000_000, decimals)}`;
+}
+
+/** Formats microseconds as a duration: `0.4 ms`, `47 ms`, `1.25 s`, `2 h 5 min` or `299 days 23 h`. */
 export function durationOf(us: number): string {
   if (us < 10_000) return `${Number((us / 1_000).toFixed(1))} ms`;
   if (us < 1_000_000) return `${Math.round(us / 1_000)} ms`;
-  return `${(us / 1_000_000).toFixed(2)} s`;
+  return us < HOUR_US ? momentOf(us, 2) : listLargeUnits(us).slice(0, 2).join(' ');
 }
 
 export function percent(probability: number): string {

@@ -10,6 +10,7 @@ import { laterOutages } from '../narration/episodes/outage-summary.ts';
 import { toSpaced } from '../../core/timeline/view/spacing.ts';
 import { findMoveNumber, listMoves, toSpacedStretch } from '../../core/timeline/view/move-columns.ts';
 import { nameHandMessage } from './move-list.ts';
+import { listTimeTicks } from './time-ticks.ts';
 import { DELIVERY_US } from '../../core/run/waiting.ts';
 import { markDoubts } from '../../core/timeline/describe/words.ts';
 
@@ -148,15 +149,13 @@ const LABEL_GAP = 18;
 function drawAxis(excerpt: Excerpt, scale: Scale, y: number): readonly string[] {
   const { fromUs, toUs, spacing } = excerpt;
   const moves = listMoves(spacing, excerpt).filter(({ number }) => number > 0);
-  const power = 10 ** Math.floor(Math.log10(Math.max(1, (toUs - fromUs) / 5)));
-  const stepUs = [1, 2, 5, 10].map((factor) => factor * power).find((step) => (toUs - fromUs) / step <= 5.5) ?? power;
   const ticks: { readonly x: number; readonly text: string }[] = [];
   const add = (x: number, text: string): void => {
     if (moves.length === 0 || ticks.every((tick) => Math.abs(tick.x - x) >= LABEL_GAP)) ticks.push({ x, text });
   };
   for (const move of moves) add(scale(move.fromUs + DELIVERY_US), `move ${move.number}`);
-  for (let atUs = Math.ceil(fromUs / stepUs) * stepUs; atUs <= toUs; atUs += stepUs) {
-    if (findMoveNumber(spacing, atUs) === undefined) add(scale(atUs), `${atUs / 1_000_000} s`);
+  for (const { atUs, text } of listTimeTicks(fromUs, toUs)) {
+    if (findMoveNumber(spacing, atUs) === undefined) add(scale(atUs), text);
   }
   return ticks.map(({ x, text }) => `<text class="tick" x="${x}%" y="${y}">${text}</text>`);
 }

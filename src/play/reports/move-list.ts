@@ -1,4 +1,4 @@
-import { capitalize, listFew, secondsOf } from '../../core/base/text.ts';
+import { capitalize, listFew, momentOf } from '../../core/base/text.ts';
 import type { HandMessage } from '../../core/timeline/branches/hand-messages.ts';
 import { nameMessage } from '../../core/timeline/describe/describe-message.ts';
 import { nameAction } from '../../core/timeline/describe/name-action.ts';
@@ -66,5 +66,5 @@ export function nameHandMessage(excerpt: Excerpt, subject: HandMessage): string 
 /** `sent in move 4`, or `a copy, sent at 0.412 s`. */
 export function describeSending({ spacing }: Excerpt, { sent, isCopy }: HandMessage): string {
   const move = findMoveNumber(spacing, sent.atUs);
-  return `${isCopy ? 'a copy, ' : ''}sent ${move === undefined ? `at ${secondsOf(sent.atUs)} s` : `in move ${move}`}`;
+  return `${isCopy ? 'a copy, ' : ''}sent ${move === undefined ? `at ${momentOf(sent.atUs, 3)}` : `in move ${move}`}`;
 }

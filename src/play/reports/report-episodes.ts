@@ -6,7 +6,7 @@ import { listContactChanges } from '../narration/episodes/contact-titles.ts';
 import { type EpisodeWords, tellEpisode } from '../narration/episodes/episode-words.ts';
 import { type Episode, findEpisodes, FinishedEpisodes, MAX_EPISODES } from '../narration/episodes/episodes.ts';
 import type { KeptEpisodes } from '../narration/episodes/live-episodes.ts';
-import { reportMoment } from '../narration/names/report-names.ts';
+import { clockMoment, reportMoment } from '../narration/names/report-names.ts';
 
 export interface ReportExcerpt extends Excerpt {
   /** The episodes of a real cluster's _Timeline_. They outlast their events. */
@@ -133,8 +133,8 @@ function describeLeftOut(last: number, hasExceptions: boolean): string {
 const SHOWN_US = 10_000;
 
 function adviseOnRest(firstListedUs: number, { filter: { fromUs = 0 } }: Excerpt): string {
-  const end = reportMoment(Math.ceil(firstListedUs / SHOWN_US) * SHOWN_US);
-  return ` To get them, export the time ${fromUs > 0 ? `from ${reportMoment(fromUs)}` : 'up'} to ${end}.`;
+  const end = clockMoment(Math.ceil(firstListedUs / SHOWN_US) * SHOWN_US);
+  return ` To get them, export the time ${fromUs > 0 ? `from ${clockMoment(fromUs)}` : 'up'} to ${end}.`;
 }
 
 function nameRange(first: number, last: number): string {

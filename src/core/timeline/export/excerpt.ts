@@ -1,5 +1,5 @@
 import { finishSteps } from '../../base/steps.ts';
-import { secondsOf } from '../../base/text.ts';
+import { momentOf } from '../../base/text.ts';
 import { isClientActor } from '../../run/client-actor.ts';
 import type { NodeId } from '../../raft/types.ts';
 import { describe, type EventDescription, type EventKind, kindOf } from '../describe/describe.ts';
@@ -54,6 +54,8 @@ export interface ExportContext {
   readonly link?: string | undefined;
   /** A report without a link holds the run itself, so that it can be opened again. */
   readonly run?: Run | undefined;
+  /** The name that the person gave to the run. */
+  readonly runName?: string | undefined;
 }
 
 /** A stretch of a timeline to export. It does not change while the timeline grows. */
@@ -66,6 +68,8 @@ export interface Excerpt extends ExportContext {
   readonly events: readonly TimelineEvent[];
   /** The index of the first of them, counted from 0 since the run began. */
   readonly firstIndex: number;
+  /** Reads the events before the stretch, the latest first. */
+  readonly readEarlier: () => Iterator<TimelineEvent, void>;
   /** The start and the end of the stretch. */
   readonly fromUs: number;
   readonly toUs: number;
@@ -133,6 +137,7 @@ export function excerptOf(
       .filter(({ index }) => index < firstIndex + events.length)
       .sort((one, other) => one.index - other.index),
     firstIndex,
+    readEarlier: () => readBackwards(timeline, firstIndex - 1),
     dropped: timeline.dropped,
     missingUntilUs: timeline.dropped > 0 && (filter.fromUs ?? 0) <= droppedUs ? droppedUs : undefined,
     thinnedUntilUs: fromUs <= (timeline.thinnedUntilUs ?? -1) ? timeline.thinnedUntilUs : undefined,
@@ -150,13 +155,20 @@ export function excerptOf(
 /** A sentence for each place that has room for one. Undefined if the excerpt has all of the chosen time. */
 export function describeMissingTime({ missingUntilUs }: Pick<Excerpt, 'missingUntilUs'>): string | undefined {
   if (missingUntilUs === undefined) return undefined;
-  return `The first ${secondsOf(missingUntilUs)} s are missing, because the run has too many events.`;
+  return `The first ${momentOf(missingUntilUs, 3)} are missing, because the run has too many events.`;
 }
 
 /** Undefined unless heartbeats were asked for, and some of them are missing. */
 export function describeOldHeartbeats({ thinnedUntilUs, filter }: Excerpt): string | undefined {
   if (thinnedUntilUs === undefined || filter.heartbeats !== true) return undefined;
-  return `Heartbeats are complete only from ${secondsOf(thinnedUntilUs)} s on. Before that, routine heartbeats are left out.`;
+  return `Heartbeats are complete only from ${momentOf(thinnedUntilUs, 3)} on. Before that, routine heartbeats are left out.`;
+}
+
+function* readBackwards(timeline: Timeline, from: number): Generator<TimelineEvent, void, void> {
+  for (let index = from; index >= timeline.first; index -= 1) {
+    const timed = timeline.at(index);
+    if (timed !== undefined) yield timed;
+  }
 }
 
 function firstIndexFrom(timeline: Timeline, fromUs: number): number {

@@ -22,5 +22,8 @@ export function describeTime(
     return first === last ? `Move ${first}` : `Moves ${first} to ${last}`;
   }
   const [from, to] = [reportMoment(fromUs), reportMoment(toUs)];
-  return from === to ? from : `${from.slice(0, -' s'.length)} to ${to}`;
+  if (from === to) return from;
+  // The days, hours and minutes of a late moment are not repeated.
+  const [start = '', end = ''] = [from, to].map((moment) => moment.replace(/[\d.]+ s$/, ''));
+  return start === end ? `${from.slice(0, -' s'.length)} to ${to.slice(end.length)}` : `${from} to ${to}`;
 }

@@ -1,6 +1,6 @@
 import { isAway } from '../../../core/timeline/view/absence.ts';
 import { neededIn, type Tally } from '../../../core/base/tally.ts';
-import { countOf, listed, pluralize } from '../../../core/base/text.ts';
+import { countOf, listed, momentOf, pluralize } from '../../../core/base/text.ts';
 import type { Detail } from '../names/story-terms.ts';
 import { type Account, accountOf } from '../../cluster-state/account.ts';
 import { findDisagreement, findPendingChange } from '../../cluster-state/configurations.ts';
@@ -171,7 +171,7 @@ function describeLeaseWait(context: ViewContext, id: string, name: NameNode): st
 function describeLeaderless(context: ViewContext, { leaders, problem }: Account, name: NameNode): HeadlineText {
   const { view, nowUs } = context;
   const { sinceUs, leaderlessUs = sinceUs } = view.leadership;
-  const runningTime = `${(Math.max(0, nowUs - leaderlessUs) / 1_000_000).toFixed(1)} s`;
+  const runningTime = momentOf(Math.max(0, nowUs - leaderlessUs), 1);
   const wait = markDoubts(runningTime, view.leadership);
   const sayWait = (title: string, detail: string): HeadlineText => ({ ...say(title, detail), runningTime });
   const candidates = findCandidates(context);

@@ -1,5 +1,5 @@
 import type { Operation } from '../../../core/kv/command.ts';
-import { countOf, listed, oneLine, shown } from '../../../core/base/text.ts';
+import { countOf, listed, momentOf, oneLine, shown } from '../../../core/base/text.ts';
 import type { NodeId } from '../../../core/raft/types.ts';
 import { hasBrokenRules } from '../../cluster-state/view-context.ts';
 import type { Excerpt } from '../../../core/timeline/export/excerpt.ts';
@@ -28,8 +28,13 @@ export function listedFew(items: readonly string[], most: number): string {
   );
 }
 
-/** A moment in seconds, with as many digits as a reader needs: `1.25 s`. */
+/** A moment with as many digits as a reader needs: `1.25 s`. */
 export function reportMoment(us: number): string {
+  return momentOf(us, 2);
+}
+
+/** A moment in seconds alone, for a reader who compares it with the clock or types it. */
+export function clockMoment(us: number): string {
   return `${(us / 1_000_000).toFixed(2)} s`;
 }
 

@@ -8,7 +8,7 @@ import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks
 import { lazyPart } from '../../state/lazy-part.tsx';
 import { openSavedRun } from '../../state/runs/open-saved.ts';
 import { savedRunsOf, type SavedRuns } from '../../state/runs/saved-runs.ts';
-import { pluralize, secondsOf } from '../../../core/base/text.ts';
+import { momentOf, pluralize } from '../../../core/base/text.ts';
 import { errorMessage } from '../../../core/base/errors.ts';
 import { useReturnCount } from '../../widgets/use-return-count.ts';
 import { hasRun } from '../../../play/control/clock-status.ts';
@@ -191,7 +191,7 @@ function RunRow({ run, isPresent, change, onDeleted, counterpart, onCompare }: R
   const saved = savedRunsOf(store, actions);
   const [isRenaming, setRenaming] = useState(false);
   const { id, name, parent } = run;
-  const seconds = secondsOf(run.run.untilUs);
+  const end = momentOf(run.run.untilUs, 3);
   // The name of an attempt has its moves, and its run also has the actions of the challenge's start.
   const actionCount = run.attempt === undefined && pluralize(run.run.actions.length, 'action');
   const rename = (text: string): void => {
@@ -266,9 +266,9 @@ function RunRow({ run, isPresent, change, onDeleted, counterpart, onCompare }: R
       <span className="note">
         {[
           isPresent && 'Shown now',
-          parent !== undefined && `branch at ${secondsOf(parent.untilUs)} s`,
+          parent !== undefined && `branch at ${momentOf(parent.untilUs, 3)}`,
           // The present run goes on after it was saved.
-          isPresent ? `saved at ${seconds} s` : `${seconds} s long`,
+          isPresent ? `saved at ${end}` : `${end} long`,
           actionCount,
           shownDate(run.savedMs),
           shownSize(run.sizeBytes),

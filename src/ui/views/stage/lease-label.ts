@@ -1,4 +1,4 @@
-import { reportMoment } from '../../../play/narration/names/report-names.ts';
+import { clockMoment } from '../../../play/narration/names/report-names.ts';
 import type { NodeId } from '../../../core/raft/types.ts';
 import { findLease, findLeaseWait } from '../../../play/cluster-state/leases.ts';
 import type { View } from '../../../core/timeline/view/view.ts';
@@ -14,7 +14,7 @@ export interface LeaseLabel {
 export function labelLease(view: View, nowUs: number, id: NodeId): LeaseLabel | undefined {
   const wait = findLeaseWait({ view, nowUs }, id);
   if (wait !== undefined) {
-    const until = reportMoment(wait.untilUs);
+    const until = clockMoment(wait.untilUs);
     return {
       state: 'waiting',
       texts: [`waits out a lease until ${until}`, `waits until ${until}`, 'lease wait'],
@@ -23,6 +23,6 @@ export function labelLease(view: View, nowUs: number, id: NodeId): LeaseLabel | 
   }
   const lease = findLease({ view, nowUs }, id);
   if (lease === undefined) return undefined;
-  const until = reportMoment(lease.untilUs);
+  const until = clockMoment(lease.untilUs);
   return { state: 'held', texts: [`lease until ${until}`, 'lease'], description: `holds a lease until ${until}` };
 }
