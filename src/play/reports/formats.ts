@@ -29,6 +29,7 @@ import {
 } from '../../core/timeline/export/node-files.ts';
 import { writeRaftTrace } from '../../core/timeline/export/raft-trace.ts';
 import { chooseRegisterKey } from '../../core/timeline/export/register-key.ts';
+import { hasOlderRequest } from '../../core/timeline/export/request-latencies.ts';
 import { writeHtmlReport } from './html.ts';
 import type { ReportExcerpt } from './report-episodes.ts';
 import { describeLongRun, writeMarkdownReport } from './markdown.ts';
@@ -59,6 +60,8 @@ interface ExportFormat {
   readonly isReport?: true;
   /** Contains the requests of all clients since the run began, because a checker needs them all. */
   readonly isHistory?: true;
+  /** Gives the latency of each request that ends, so it needs submissions from before the chosen time. */
+  readonly hasLatencies?: true;
   /** Contains the requests of only one key. */
   readonly hasOneKey?: true;
   /** A file of `whitewater dump`, which describes one node. */
@@ -104,6 +107,7 @@ const exportFormats = {
     extension: 'events.csv',
     mediaType: 'text/csv',
     write: writeCsv,
+    hasLatencies: true,
   },
   mermaid: {
     subject: 'Sequence diagram',
@@ -240,8 +244,10 @@ export function* readForExport(
   timeline: Timeline,
   { format, filter }: Pick<ExportRequest, 'format' | 'filter'>,
 ): Generator<undefined, Timeline, void> {
-  const { isReport = false, isHistory = false } = formatOf(format);
-  const isHeld = (filter?.fromUs ?? 0) > timeline.viewAfter(timeline.first - 1).atUs;
+  const { isReport = false, isHistory = false, hasLatencies = false } = formatOf(format);
+  const fromUs = filter?.fromUs ?? 0;
+  const isHeld =
+    fromUs > timeline.viewAfter(timeline.first - 1).atUs && !(hasLatencies && hasOlderRequest(timeline, fromUs));
   // The checks of a report and of a history begin with the run.
   return isHeld && !isReport && !isHistory ? timeline.copyHeld() : yield* readWhole(timeline);
 }

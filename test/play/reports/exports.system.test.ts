@@ -328,11 +328,11 @@ describe('The CSV export', () => {
 
   it('has the term, the peer and the log index after the text', () => {
     const text = write('csv');
-    expect(text).toMatch(/^index,time_us,actor,kind,type,text,term,peer,log_index\r\n/);
-    expect(text).toMatch(/,vote-cast,n\d votes for (n\d) in term (\d),\2,\1,\r\n/);
-    expect(text).toMatch(/,commit-advanced,.*,\d,,1\r\n/);
-    expect(text).toMatch(/,message-received,.*,\d,n\d,1\r\n/);
-    expect(text).toMatch(/,request-ended,.*,,,2\r\n/);
+    expect(text).toMatch(/^index,time_us,actor,kind,type,text,term,peer,log_index,request,outcome,latency_us\r\n/);
+    expect(text).toMatch(/,vote-cast,n\d votes for (n\d) in term (\d),\2,\1,,,,\r\n/);
+    expect(text).toMatch(/,commit-advanced,.*,\d,,1,,,\r\n/);
+    expect(text).toMatch(/,message-received,.*,\d,n\d,1,,,\r\n/);
+    expect(text).toMatch(/,request-ended,.*,,,2,w\d,committed,\d+\r\n/);
   });
 
   it('has the same fields in every row, whatever the texts contain, and no formulas', () => {
@@ -342,7 +342,7 @@ describe('The CSV export', () => {
     expect(rows).toHaveLength(events.length + 1);
     for (const [, row = ''] of rows) {
       const cells = [...`${row},`.matchAll(/("(?:[^"]|"")*"|[^",]*),/g)].map(([, cell = '']) => cell);
-      expect(cells).toHaveLength(9);
+      expect(cells).toHaveLength(12);
       for (const cell of cells) expect(cell).not.toMatch(/^"?[=+@]/);
     }
   });
@@ -363,8 +363,8 @@ describe('The CSV export', () => {
   });
 
   it('quotes a cell with a further separator, and changes only text that starts a formula', () => {
-    expect(writeNote('a;=1+1;b')).toMatch(/,"[^"]*a;'=1\+1;b",\d*,,\r\n$/);
-    expect(writeNote('a =1; b-c')).toMatch(/,"[^"']*a =1; b-c",\d*,,\r\n$/);
+    expect(writeNote('a;=1+1;b')).toMatch(/,"[^"]*a;'=1\+1;b",\d*,,,,,\r\n$/);
+    expect(writeNote('a =1; b-c')).toMatch(/,"[^"']*a =1; b-c",\d*,,,,,\r\n$/);
   });
 });
 

@@ -1,19 +1,28 @@
 import { csvCellOf } from '../../base/csv-cell.ts';
+import type { Action } from '../../run/action.ts';
 import type { ActorId, AnyMessage, EventBody } from '../events/event.ts';
 import { describeRow, type Excerpt, type ExcerptRow, type RowPieces } from './excerpt.ts';
+import { createLatencyMeter } from './request-latencies.ts';
 
 /** Programs can read columns by their position, so a new one goes to the end. */
-const HEADER = ['index', 'time_us', 'actor', 'kind', 'type', 'text', 'term', 'peer', 'log_index'];
+const HEADER = 'index,time_us,actor,kind,type,text,term,peer,log_index,request,outcome,latency_us';
 
 /** A table with a row per event (RFC 4180). */
-export function* writeCsv({ knowsRoles }: Excerpt, pieces: RowPieces): Generator<string, void, void> {
-  yield `${HEADER.join(',')}\r\n`;
+export function* writeCsv(excerpt: Excerpt, pieces: RowPieces): Generator<string, void, void> {
+  yield `${HEADER}\r\n`;
+  const measureLatency = createLatencyMeter(excerpt);
   for (const rows of pieces) {
-    yield Array.from(rows, (row) => (row.isExported ? lineOf(row, knowsRoles) : '')).join('');
+    let piece = '';
+    for (const row of rows) {
+      // The filter can hide the sending of a request, so the meter sees all rows.
+      const latencyUs = measureLatency(row.event);
+      if (row.isExported) piece += lineOf(row, excerpt.knowsRoles, latencyUs);
+    }
+    yield piece;
   }
 }
 
-function lineOf(row: ExcerptRow, knowsTerms: boolean): string {
+function lineOf(row: ExcerptRow, knowsTerms: boolean, latencyUs: number | undefined): string {
   const { atUs, actor, event } = row.event;
   const { text, kind } = describeRow(row);
   const term = knowsTerms ? row.after.nodes[actor]?.term : undefined;
@@ -27,6 +36,9 @@ function lineOf(row: ExcerptRow, knowsTerms: boolean): string {
     term ?? '',
     peerOf(event) ?? '',
     logIndexOf(row) ?? '',
+    requestOf(row) ?? '',
+    event.type === 'request-ended' ? event.outcome.type : '',
+    latencyUs ?? '',
   ];
   return `${cells.map(csvCellOf).join(',')}\r\n`;
 }
@@ -78,4 +90,15 @@ function logIndexIn(message: AnyMessage | undefined): number | undefined {
   if (message?.type === 'append-entries-reply') return message.success ? message.matchIndex : message.prevLogIndex;
   if (message?.type === 'client-reply') return 'index' in message.outcome ? message.outcome.index : undefined;
   return message !== undefined && 'lastIndex' in message ? message.lastIndex : undefined;
+}
+
+/** The id of the request that the event, its action or its message names. */
+function requestOf({ event: { event }, before }: ExcerptRow): string | undefined {
+  if (event.type === 'action') return requestIn(event.action);
+  if (event.type === 'message-sent') return requestIn(event.message);
+  return requestIn(event.type === 'message-received' ? before.messages.get(event.messageId)?.message : event);
+}
+
+function requestIn(subject: EventBody | Action | AnyMessage | undefined): string | undefined {
+  return subject !== undefined && 'requestId' in subject ? subject.requestId : undefined;
 }
