@@ -10,6 +10,8 @@ import type { PartRange, RecordingHead } from './recording-format.ts';
 export const HAS_HOLE =
   'The browser has lost a part of this timeline. It is a blind spot until the nodes report their whole state again.';
 
+const LOST_ANSWER = 'The browser has lost the stored events after it.';
+
 /** The stored parts of a recording by their numbers. Undefined for one that cannot be read. */
 export type OpenedParts = ReadonlyMap<number, readonly IndexedEvent[] | undefined>;
 
@@ -73,6 +75,9 @@ export function markHoles(
   const known = new Set(nodeIds(config.nodes));
   const unseen = new Set<NodeId>();
   const unreachable = new Set<NodeId>();
+  const ended = new Set(indexed.map(({ timed: { event } }) => event.type === 'request-ended' && event.requestId));
+  /** The clients of the requests since the last hole that no stored event ends. */
+  const unended = new Map<string, string>();
   let absence: Absence | undefined;
   const push = (timed: TimelineEvent): void => {
     events.push(timed);
@@ -94,12 +99,18 @@ export function markHoles(
       if (hasHearing) add(atUs, node, { type: 'stream-changed', state: 'lost' });
       unseen.add(node);
     }
+    // Otherwise such a write would seem to wait for ever, and each pause between later writes would be a stall.
+    for (const [requestId, client] of unended) {
+      add(atUs, client, { type: 'request-ended', requestId, outcome: { type: 'unknown', reason: LOST_ANSWER } });
+    }
+    unended.clear();
   };
   if (holes.has(-1)) markHole(0, 0);
   for (const [place, { index, timed }] of indexed.entries()) {
     const { atUs, actor, event } = timed;
     const node = targetOf(timed);
     const type = event.type === 'action' ? event.action.type : event.type;
+    if (event.type === 'request-submitted' && !ended.has(event.requestId)) unended.set(event.requestId, actor);
     if (type === 'start-node') known.add(node);
     if (type === 'node-left') known.delete(node);
     if (type === 'kill' || type === 'revive') unreachable.delete(node);
