@@ -3,10 +3,11 @@ import { durationOf } from '../../core/base/text.ts';
 import { type NodeSpan, spanAt } from '../../core/timeline/view/outline.ts';
 import { hueOf } from '../../core/timeline/view/term-hues.ts';
 import type { Excerpt } from '../../core/timeline/export/excerpt.ts';
-import { lengthOf, type Stretch } from '../narration/episodes/stretches.ts';
+import { lengthOf } from '../narration/episodes/stretches.ts';
 import { drawMarkers } from './episode-markers.ts';
 import type { Report } from './report.ts';
 import { laterOutages } from '../narration/episodes/outage-summary.ts';
+import { tellStallLength } from '../narration/episodes/stall-words.ts';
 import { toSpaced } from '../../core/timeline/view/spacing.ts';
 import { findMoveNumber, listMoves, toSpacedStretch } from '../../core/timeline/view/move-columns.ts';
 import { nameHandMessage } from './move-list.ts';
@@ -38,8 +39,8 @@ export function drawDiagram(report: Report, excerpt: Excerpt): string {
   };
   const hasArrows = excerpt.handMessages.length > 0 && excerpt.handMessages.length <= MAX_ARROWS;
   const laneHeight = hasArrows ? 2 * LANE_HEIGHT : LANE_HEIGHT;
-  const { partitions, stops, absences } = report.chronicle;
-  const names = [...spans.keys(), ...(partitions.length > 0 ? ['cut'] : [])];
+  const { partitions, stops, absences, stalls } = report.chronicle;
+  const names = [...spans.keys(), ...(partitions.length > 0 ? ['cut'] : []), ...(stalls.length > 0 ? ['stall'] : [])];
   const height = names.length * laneHeight;
   const middleOf = (lane: number): number => (lane + 0.5) * laneHeight;
   const outages = excerpt.knowsRoles ? laterOutages(report.chronicle) : [];
@@ -65,7 +66,13 @@ export function drawDiagram(report: Report, excerpt: Excerpt): string {
     ...drawStretches(
       partitions,
       scale,
-      (box) => `<rect class="cut" ${box} y="${middleOf(names.length - 1) - 3}" height="6" rx="3"/>`,
+      (box) => `<rect class="cut" ${box} y="${middleOf(spans.size) - 3}" height="6" rx="3"/>`,
+    ),
+    ...drawStretches(
+      stalls.map((stall) => ({ stall, start: { atUs: stall.fromUs }, end: { atUs: stall.toUs } })),
+      scale,
+      (box, { stall }) =>
+        `<rect class="stall" ${box} y="${middleOf(names.length - 1) - 5}" height="10" rx="3"><title>Stall: ${tellStallLength(stall)}</title></rect>`,
     ),
     ...names.map((name, lane) => `<text class="name" x="-10" y="${middleOf(lane)}">${escapeHtml(name)}</text>`),
     ...drawAxis(excerpt, scale, height + AXIS_HEIGHT / 2 + 2),
@@ -82,6 +89,7 @@ export function drawDiagram(report: Report, excerpt: Excerpt): string {
     hasArrows ? '<span>A thin line is a message: ● received, ○ not yet, × lost</span>' : '',
     absences.length > 0 ? '<span><em class="away"></em>the page was away</span>' : '',
     outages.length > 0 ? '<span><em class="outage"></em>outage</span>' : '',
+    stalls.length > 0 ? '<span><em class="stall"></em>stall: writes wait, and none is acknowledged</span>' : '',
   ];
   const label = 'The terms and leaders of the nodes over time. The episodes below tell the same.';
   return `<figure>${markers.join('')}
@@ -90,8 +98,10 @@ export function drawDiagram(report: Report, excerpt: Excerpt): string {
 `;
 }
 
+type Moment = { readonly atUs: number };
+
 /** Each stretch is at least one step wide. Those that would cover each other are drawn once. */
-function drawStretches<One extends Stretch>(
+function drawStretches<One extends { readonly start: Moment; readonly end: Moment | undefined }>(
   stretches: readonly One[],
   scale: Scale,
   draw: (box: string, stretch: One) => string,

@@ -237,6 +237,10 @@ function drawGantt({ chronicle, episodes }: Report, excerpt: Excerpt): string {
           )
         : [],
     ),
+    ...section(
+      'Stalls',
+      chronicle.stalls.map((one) => ({ ...one, name: 'stall', tag: 'crit, done, ' })),
+    ),
   ];
   return `\`\`\`mermaid\n${lines.join('\n')}\n\`\`\`\n\n`;
 }

@@ -108,9 +108,10 @@ function applyFilter(episode: Episode, { filter: { actors, kinds, key } }: Excer
   return { ...episode, otherWrites: { ...episode.otherWrites, first: [] } };
 }
 
-function rankOf({ violations, actions, outages, connections, firstIndex }: Episode): number {
+function rankOf({ violations, actions, outages, stalls, connections, firstIndex }: Episode): number {
   if (violations.length > 0) return ranks.violation;
   const hasFault =
+    stalls.length > 0 ||
     actions.some((action) => wordsOf(action).fault !== undefined) ||
     outages.some(({ start, isFirstWait }) => start.index >= firstIndex && isFirstWait !== true) ||
     [...connections, ...listContactChanges(actions)].some(({ isLoss }) => isLoss);

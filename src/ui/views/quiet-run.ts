@@ -1,6 +1,7 @@
 import { shallow } from 'zustand/shallow';
 import type { Timeline } from '../../core/timeline/timeline.ts';
 import { isHeartbeat, isNoise } from '../../core/timeline/view/step.ts';
+import { findLastingStall } from '../../core/timeline/view/stalls.ts';
 import type { View } from '../../core/timeline/view/view.ts';
 import { isWaiting } from '../../core/run/waiting.ts';
 import type { Playground } from '../state/store.ts';
@@ -39,6 +40,7 @@ export function hasOnlyIdled(next: Playground, before: Playground): boolean {
     clock.real === undefined &&
     before.cursor === undefined &&
     view.traffic.pending === 0 &&
+    findLastingStall(view, shownUs) === undefined &&
     shallow({ ...next, clock, view, shownUs, revision }, before) &&
     shallow({ ...next.clock, nowUs: clock.nowUs, pace: clock.pace }, clock) &&
     hasStayedQuiet(next.timeline, view)

@@ -2,10 +2,13 @@ import { Map as ImmutableMap, Set as ImmutableSet } from 'immutable';
 import type { World } from '../../run/world.ts';
 import { outagesIn, type View } from './view.ts';
 
-/** A time in which a write waits and none succeeds, whatever the reason. `fold-stalls.ts` has the exact rule. */
-export interface Stall {
+export interface Period {
   readonly fromUs: number;
   readonly toUs: number;
+}
+
+/** A time in which a write waits and none succeeds, whatever the reason. `fold-stalls.ts` has the exact rule. */
+export interface Stall extends Period {
   /** The writes that failed in it, and those that ended with an unknown outcome. */
   readonly failed: number;
   readonly unknown: number;
@@ -93,6 +96,12 @@ export function findLastStall(view: View, nowUs: number): Stall | undefined {
   return wait.isWaiting ? { ...stall, isOngoing: true } : stall;
 }
 
+/** The told stall that lasts at `nowUs`. It does so also in a short pause between two writes. */
+export function findLastingStall(view: View, nowUs: number): Stall | undefined {
+  const stall = findLastStall(view, nowUs);
+  return stall !== undefined && nowUs - stall.toUs < STALL_US && isToldStall(stall) ? stall : undefined;
+}
+
 /** Returns the wait at a later moment, if nothing happens until then. */
 export function advanceWait(wait: Wait, world: World, nowUs: number): Wait {
   if (!wait.isWaiting || nowUs <= wait.sinceUs) return wait;
@@ -106,12 +115,16 @@ export function advanceWait(wait: Wait, world: World, nowUs: number): Wait {
 }
 
 export function stallOf({ fromUs, failed, unknown }: Wait, toUs: number, view: View): Stall {
-  let [outageUs, countedUs] = [0, fromUs];
-  // Outages can overlap each other.
-  for (const outage of outagesIn(view, toUs).toSorted((one, other) => one.fromUs - other.fromUs)) {
-    const endUs = Math.min(outage.toUs, toUs);
-    outageUs += Math.max(0, endUs - Math.max(outage.fromUs, countedUs));
+  return { fromUs, toUs, failed, unknown, outageUs: findCoveredUs({ fromUs, toUs }, outagesIn(view, toUs)) };
+}
+
+/** How much of the whole lies within any of the parts. They can overlap. */
+export function findCoveredUs(whole: Period, parts: readonly Period[]): number {
+  let [coveredUs, countedUs] = [0, whole.fromUs];
+  for (const { fromUs, toUs } of parts.toSorted((one, other) => one.fromUs - other.fromUs)) {
+    const endUs = Math.min(toUs, whole.toUs);
+    coveredUs += Math.max(0, endUs - Math.max(fromUs, countedUs));
     countedUs = Math.max(countedUs, endUs);
   }
-  return { fromUs, toUs, failed, unknown, outageUs };
+  return coveredUs;
 }

@@ -25,6 +25,7 @@ import { isInitialState } from './contact.ts';
 import type { Cut } from './cut.ts';
 import { EpisodeCutter, type Start } from './episode-cuts.ts';
 import { type Outage, OutageWriter } from './outage-writer.ts';
+import { type NotedStall, StallWriter } from './stall-writer.ts';
 import { follow, isOpen, type Stretch, takeWhere } from './stretches.ts';
 
 export interface NotedAction extends Noted {
@@ -61,6 +62,8 @@ export interface Chronicle {
   readonly requests: NotedRequest[];
   /** The times in which no leader could commit a new write. The wait for the first leader is one of them. */
   readonly outages: Outage[];
+  /** Set once all events are read. A live reader asks `ChronicleWriter.stalls`. */
+  stalls: readonly NotedStall[];
   readonly blindSpots: BlindSpot[];
   /** The times in which the page was away. They are no stops. */
   readonly absences: Stretch[];
@@ -106,12 +109,14 @@ export function* readChronicle(excerpt: Excerpt): Generator<string, Chronicle, v
     yield '';
   }
   chronicle.after = last?.after ?? chronicle.after;
+  chronicle.stalls = writer.stalls.list(chronicle.after);
   return chronicle;
 }
 
 /** It reads the views of a row only at the few events that need them, because a live reader has to fold them first. */
 export class ChronicleWriter {
   readonly chronicle: Chronicle;
+  readonly stalls: StallWriter;
   readonly #cutter: EpisodeCutter;
   readonly #facts: FactReader;
   readonly #parts = new CommandParts();
@@ -130,6 +135,7 @@ export class ChronicleWriter {
     this.#cutter = new EpisodeCutter(excerpt);
     this.#facts = new FactReader({ config: excerpt.config, origin }, before);
     this.#outages = new OutageWriter(this.#facts, origin, before, { index: firstIndex, atUs: fromUs });
+    this.stalls = new StallWriter(excerpt.config, before, fromUs);
     this.#others = origin === 'real' ? new OtherWriteReader(before) : undefined;
     this.#isFiltered = excerpt.filter !== undefined;
     this.chronicle = {
@@ -137,6 +143,7 @@ export class ChronicleWriter {
       facts: this.#facts.facts,
       requests: [],
       outages: this.#outages.outages,
+      stalls: [],
       blindSpots: [],
       absences: [],
       stops: [],
@@ -178,6 +185,7 @@ export class ChronicleWriter {
     const isNoted = !isQuiet && !isInitialState(event);
     if (isInitialState(event)) this.#followWorld(row.after, noted, true);
     else if (isNoted) this.#note(row, noted);
+    if (!isQuiet) this.stalls.see(row);
     const change = this.#outages.see(row, isNoted);
     if (change.hasFollowed || row.event.correction !== undefined) {
       followBlindSpots(blindSpots, row.after, noted, change.hasOutage ? outages.at(-1)?.start.atUs : atUs);

@@ -16,6 +16,7 @@ import { wordingOf } from '../words/fact-words.ts';
 import { listActions } from './action-list-titles.ts';
 import { labelEpisode } from './episode-labels.ts';
 import { titleOf } from './episode-titles.ts';
+import { findLongestStall, tellEpisodeStalls } from './stall-words.ts';
 import { tellStretches } from './stretch-words.ts';
 
 /** The events around an episode. */
@@ -45,24 +46,33 @@ interface Sentence {
   readonly text: string | undefined;
   readonly rank: number;
   readonly order: number;
+  /** It tells what the clients got, so it stays beyond {@link MAX_SENTENCES}. */
+  readonly isAlwaysTold?: boolean;
 }
 
 /** Tells the facts of an episode in their order, and then what is still open at its end. */
 export function tellEpisode(episode: Episode, context: EpisodeContext): EpisodeWords {
   const atEnd = (rank: number, text: string | undefined): Sentence => ({ text, rank, order: episode.facts.length });
   const facts = selectFacts(episode);
-  const all = [
+  const stallUs = findLongestStall(episode.stalls)?.fromUs ?? 0;
+  const all: readonly Sentence[] = [
     { text: listActions(episode.actions, context), rank: 11, order: -1 },
     { text: tellAbsence(episode, context), rank: 11, order: -2 },
     { text: tellInitialLeader(episode, context), rank: 8, order: -1 },
-    ...tellFacts(facts, context),
+    ...tellFacts(facts, context, findSlowest(episode)),
     ...tellLeaseWaits(episode, facts, context),
     ...tellConnectionChanges(episode.connections, context).map(({ text, atUs }) => ({
       text,
       rank: 9,
       order: facts.filter((fact) => timeOf(fact) <= atUs).length - 0.5,
     })),
-    atEnd(9, tellRequests(episode, context)),
+    {
+      text: tellEpisodeStalls(episode.stalls, context),
+      rank: 0,
+      order: facts.filter((fact) => timeOf(fact) <= stallUs).length - 0.5,
+      isAlwaysTold: true,
+    },
+    { ...atEnd(9, tellRequests(episode, context)), isAlwaysTold: episode.counts.all > MAX_NAMED_REQUESTS },
     atEnd(8, context.knowsRoles ? tellOpenOutage(episode, context) : 'The file does not say which nodes led.'),
     atEnd(episode.after.hasHearing === true ? 10 : 8, tellBlindSpot(episode, context)),
     atEnd(12, tellViolation(episode, context)),
@@ -70,7 +80,7 @@ export function tellEpisode(episode: Episode, context: EpisodeContext): EpisodeW
   const sentences = all
     .filter(({ text }, place) => text !== undefined && all.findIndex((one) => one.text === text) === place)
     .sort((one, other) => other.rank - one.rank)
-    .slice(0, MAX_SENTENCES)
+    .filter(({ isAlwaysTold }, place) => place < MAX_SENTENCES || isAlwaysTold === true)
     .sort((one, other) => one.order - other.order)
     .flatMap(({ text }) => text ?? []);
   return {
@@ -119,8 +129,16 @@ function judgeByLater(facts: readonly Fact[]): readonly Fact[] {
   });
 }
 
-function tellFacts(facts: readonly Fact[], context: EpisodeContext): readonly Sentence[] {
-  return [...new Set(facts.map(({ type }) => type))].flatMap((type) => {
+/** Of a few requests each has its own sentence. This returns the fact of the slowest one that succeeded. */
+function findSlowest({ facts, counts }: Episode): Fact | undefined {
+  if (counts.all < 2) return undefined;
+  return listFacts(facts, 'outcome').find(
+    ({ outcome, lengthUs }) => outcome.type === 'committed' && lengthUs === counts.slowestUs,
+  );
+}
+
+function tellFacts(facts: readonly Fact[], context: EpisodeContext, slowest: Fact | undefined): readonly Sentence[] {
+  return [...new Set(facts.map(({ type }) => type))].flatMap((type): readonly Sentence[] => {
     const same = listFacts(facts, type);
     const [first, last] = [same[0], same.at(-1)];
     if (first === undefined || last === undefined) return [];
@@ -134,9 +152,12 @@ function tellFacts(facts: readonly Fact[], context: EpisodeContext): readonly Se
         { text, rank, order: facts.indexOf(wording.category === 'progress' || type === 'step-down' ? first : last) },
       ];
     }
-    return same
-      .slice(-MAX_TOLD_FACTS)
-      .map((fact) => ({ text: wording.long(fact, context), rank, order: facts.lastIndexOf(fact) }));
+    return same.slice(-MAX_TOLD_FACTS).map((fact) => ({
+      text: wording.long(fact, context),
+      rank,
+      order: facts.lastIndexOf(fact),
+      isAlwaysTold: fact === slowest,
+    }));
   });
 }
 
@@ -223,9 +244,10 @@ function tellRequests(episode: Episode, { isOngoing }: EpisodeContext): string |
     return `${listed(open)} ${isOngoing ? `${open.length === 1 ? 'has' : 'have'} no answer yet` : 'had no answer by the end of this episode'}.`;
   }
   const all = nameCount(episode.counts) + (episode.otherWrites.all > 0 ? ' of this page' : '');
+  const isByHand = before.world.byHand === true || after.world.byHand === true;
   if (succeeded === total) {
-    const isByHand = before.world.byHand === true || after.world.byHand === true;
-    return `${total === 1 ? '' : 'All '}${all} succeeded${isByHand ? '' : `, the slowest after ${durationOf(slowestUs)}`}.`;
+    const time = `${total === 1 ? '' : ', the slowest'} after ${durationOf(slowestUs)}`;
+    return `${total === 1 ? '' : 'All '}${all} succeeded${isByHand ? '' : time}.`;
   }
   const waiting = total - ended;
   const counts: readonly (readonly [number, string])[] = [
@@ -236,7 +258,9 @@ function tellRequests(episode: Episode, { isOngoing }: EpisodeContext): string |
   ];
   const whole = counts.find(([count]) => count === total);
   if (whole !== undefined) return `All ${all} ${whole[1]}.`;
-  return `Of ${all}, ${listed(counts.flatMap(([count, what]) => (count === 0 ? [] : [`${countOf(count)} ${what}`])))}.`;
+  const fates = listed(counts.flatMap(([count, what]) => (count === 0 ? [] : [`${countOf(count)} ${what}`])));
+  const slowest = ` The ${succeeded === 1 ? '' : 'slowest '}success took ${durationOf(slowestUs)}.`;
+  return `Of ${all}, ${fates}.${succeeded === 0 || isByHand ? '' : slowest}`;
 }
 
 function tellViolation({ violations: [first], endIndex }: Episode, context: EpisodeContext): string | undefined {

@@ -7,6 +7,8 @@ import { joinNoted, type ToldAction } from './action-titles.ts';
 import type { Chronicle, NotedRequest } from './chronicle.ts';
 import type { Stretch } from './stretches.ts';
 import type { Outage } from './outage-writer.ts';
+import { withStalls } from './episode-stalls.ts';
+import type { NotedStall } from './stall-writer.ts';
 import type { Cut } from './cut.ts';
 import type { ConnectionChange } from './lost-connections.ts';
 import { addCounts, countRequests, MAX_NAMED_REQUESTS, noRequests, type RequestCounts } from './request-counts.ts';
@@ -44,6 +46,8 @@ export interface Episode {
   readonly otherWrites: OtherWrites;
   /** Those that overlap the episode. */
   readonly outages: readonly Outage[];
+  /** Those that begin in it. See {@link withStalls}. */
+  readonly stalls: readonly NotedStall[];
   readonly hasBlindSpot: boolean;
 }
 
@@ -96,7 +100,7 @@ export function* findEpisodes(
     const next = cuts[place + 1];
     const own = { ...chronicle, requests: requests[place] ?? [] };
     const episode = episodeOf(own, cut, next ?? end, excerpt.violations);
-    if (next === undefined) return [...finished.all, episode];
+    if (next === undefined) return withStalls([...finished.all, episode], chronicle.stalls);
     finished.add(episode);
     yield '';
   }
@@ -157,6 +161,7 @@ export function episodeOf(
     counts,
     otherWrites: cut.otherWrites ?? noOtherWrites,
     outages: chronicle.outages.filter(overlaps),
+    stalls: [],
     hasBlindSpot: chronicle.blindSpots.some(overlaps),
   };
 }

@@ -9,6 +9,8 @@ import {
   type ToldAction,
   wordsOf,
 } from './action-titles.ts';
+import { changeWorld } from '../../../core/run/world.ts';
+import { findFaultEndUs } from './faults-in-force.ts';
 import type { Chronicle, Stop } from './chronicle.ts';
 import { reportMoment } from '../names/report-names.ts';
 import { FOR_UNKNOWN_TIME, hasLasted, isFailure, tellStops } from './stop-words.ts';
@@ -52,7 +54,9 @@ export function tellFaults(chronicle: Chronicle, excerpt: Excerpt): string {
   );
   if (others.length > 0) {
     const { few, rest } = splitFew(others, 2);
-    const named = few.map((one) => `${oneLine(commandOf(one), MAX_COMMAND_LENGTH)} at ${reportMoment(one.atUs)}`);
+    const named = few.map(
+      (one) => `${oneLine(commandOf(one), MAX_COMMAND_LENGTH)} at ${reportMoment(one.atUs)}${tellEnd(one, chronicle)}`,
+    );
     const more = rest > 0 ? `; and ${countOf(rest)} more` : '';
     const list = `${named.join('; ')}${more}.`;
     const label = few.every(({ action }) => action.type !== 'cut') ? 'Other actions' : 'Actions';
@@ -63,6 +67,21 @@ export function tellFaults(chronicle: Chronicle, excerpt: Excerpt): string {
   return provenance.origin === 'simulator'
     ? 'No node stopped, and no link was cut.'
     : 'The events show no node that stopped, and no cut link.';
+}
+
+/** Stops and cuts have sentences of their own, with their lengths. */
+const lastingActions: ReadonlySet<string> = new Set(['set-disk', 'set-handling', 'set-links', 'set-clock', 'flap']);
+
+function tellEnd(fault: ToldAction, { actions }: Chronicle): string {
+  if (!lastingActions.has(fault.action.type)) return '';
+  const worlds = actions
+    .filter(({ index }) => index >= fault.index)
+    .map(({ action, before, after, atUs }) => ({
+      fromUs: atUs,
+      world: after ?? changeWorld(before.world, action, atUs),
+    }));
+  const endUs = findFaultEndUs(fault, worlds);
+  return endUs === undefined ? '' : `, until ${reportMoment(endUs)}`;
 }
 
 /** No action tells of a loss in the settings. */

@@ -1,12 +1,14 @@
 import type { IndexedEvent } from '../../../core/timeline/archive/heartbeat-filter.ts';
 import type { Timeline } from '../../../core/timeline/timeline.ts';
 import { noMessages } from '../../../core/timeline/view/fold-messages.ts';
+import { findLastStall } from '../../../core/timeline/view/stalls.ts';
 import { fold } from '../../../core/timeline/view/fold.ts';
 import type { Row } from '../../../core/timeline/export/excerpt.ts';
 import type { View } from '../../../core/timeline/view/view.ts';
 import type { Provenance } from '../../../core/timeline/export/provenance.ts';
 import { ChronicleWriter } from './chronicle.ts';
 import type { Cut } from './cut.ts';
+import { withStalls } from './episode-stalls.ts';
 import { type EpisodeWords, tellEpisode } from './episode-words.ts';
 import { type Episode, episodeOf, type EpisodeEnd, FinishedEpisodes, MAX_EPISODES } from './episodes.ts';
 import { addCounts, countRequests, MAX_NAMED_REQUESTS, noRequests, type RequestCounts } from './request-counts.ts';
@@ -67,7 +69,7 @@ export class LiveEpisodes {
     return this.#reading.index;
   }
 
-  /** Rises when the episodes or their words may have changed. Heartbeats and timers do not change them. */
+  /** Rises when the episodes or their words may have changed. Heartbeats and timers do not change them, except during a stall. */
   get revision(): number {
     return this.#revision + this.#timeline.outline.violations.length;
   }
@@ -88,6 +90,7 @@ export class LiveEpisodes {
 
   /** Reads new events for as long as `hasTime` allows, and at least some. */
   advance(hasTime: () => boolean): void {
+    const wasBehind = this.isBehind;
     while (this.isBehind) {
       const { index, archived } = this.#reading;
       if (archived !== undefined || index < this.#timeline.first) this.#readArchived();
@@ -100,16 +103,22 @@ export class LiveEpisodes {
       if (!hasTime()) break;
     }
     // The next view is then folded from here.
-    if (this.#reading.index === this.#timeline.length) this.#views.findBefore(this.#reading.index);
+    if (this.#reading.index < this.#timeline.length) return;
+    const view = this.#views.findBefore(this.#reading.index);
+    // A stall grows with each event, also with a heartbeat.
+    if (wasBehind && findLastStall(view, view.atUs)?.isOngoing === true) this.#revision += 1;
   }
 
-  /** The episodes that have been read. A finished one stays the same object, unless a late event corrects it. */
+  /** The episodes that have been read. A finished one stays the same object, unless a late event corrects it, or its stalls change. */
   list(): readonly Episode[] {
     const { finished, writer, index } = this.#reading;
     const cut = writer.chronicle.cuts.at(-1);
-    if (cut === undefined || cut.index === index) return [...finished.all];
     const before = this.#reading.archived?.view ?? this.#views.findBefore(index);
-    return [...finished.all, this.#episodeOf(cut, { index, fromUs: before.atUs, before })];
+    const isEmpty = cut === undefined || cut.index === index;
+    const last = isEmpty ? [] : [this.#episodeOf(cut, { index, fromUs: before.atUs, before })];
+    const episodes = withStalls([...finished.all, ...last], writer.stalls.list(before));
+    finished.all.splice(0, Infinity, ...episodes.slice(0, finished.all.length));
+    return episodes;
   }
 
   /** For a report, which lacks the events of the oldest. */
@@ -222,7 +231,9 @@ export class LiveEpisodes {
     writer.forgetBefore(next.index);
     reading.forgotten = noRequests;
     // The episode that has just begun counts too.
-    reading.firstNumber += finished.all.splice(0, Math.max(0, finished.all.length + 1 - MAX_EPISODES)).length;
+    const dropped = finished.all.splice(0, Math.max(0, finished.all.length + 1 - MAX_EPISODES));
+    reading.firstNumber += dropped.length;
+    if (dropped.length > 0) writer.stalls.forgetBefore(finished.all[0]?.fromUs ?? 0);
   }
 
   #forgetFacts(): void {

@@ -7,6 +7,7 @@ import { ESTIMATE_MEANING } from '../words/outage-words.ts';
 import { findLongestGapUs, hasLaterTerm } from './blind-spots.ts';
 import type { Chronicle } from './chronicle.ts';
 import { type Outage, saysNothing } from './outage-writer.ts';
+import { findLongestStall, stallLengthOf, summarizeStalls, tellStallLength } from './stall-words.ts';
 import { tellStretches, tellTotal } from './stretch-words.ts';
 import { lengthOf } from './stretches.ts';
 import { isAbsence } from './unseen-changes.ts';
@@ -20,15 +21,50 @@ export function laterOutages({ outages, after }: Chronicle): readonly Outage[] {
 }
 
 /**
- * The line "Outages" of a report. It begins with the longest time without a known commit, because a reader would take a short
- * outage for the worst that happened, although a long blind spot can hide a longer one.
+ * The line "Outages" of a report. It begins with the longest stall, outage or blind spot, because a reader takes the first figure for
+ * the worst that happened.
  */
 export function tellOutages(chronicle: Chronicle, excerpt: Excerpt): string {
+  const { toUs } = excerpt;
+  const longest = findLongestStall(chronicle.stalls);
+  const [stalls, others] = [summarizeStalls(chronicle.stalls), tellOutagesAndBlindSpots(chronicle, excerpt)];
+  if (longest === undefined) return others;
+  const isFirst =
+    findLongestUs(laterOutages(chronicle), toUs) <= stallLengthOf(longest) &&
+    chronicle.blindSpots.every((spot) => findLongestGapUs(spot, toUs) <= stallLengthOf(longest));
+  return isFirst ? `${stalls} ${others}` : `${others} ${stalls}`;
+}
+
+/** For the title of a report: the longest stall, or else outages of more than a second in all. */
+export function nameDowntime(chronicle: Chronicle, excerpt: Excerpt): string | undefined {
+  const { toUs } = excerpt;
+  const stall = findLongestStall(chronicle.stalls);
+  if (stall !== undefined) return `writes stalled for ${tellStallLength(stall)}`;
+  const outages = knowsOutages(chronicle, excerpt) ? laterOutages(chronicle) : [];
+  if (outages.reduce((sum, one) => sum + lengthOf(one, toUs), 0) <= MIN_TITLE_US) return undefined;
+  const isOpen = outages.at(-1)?.end === undefined;
+  const total = tellTotal(outages, toUs, { ...doubtsOfAll(outages), ...(isOpen && { isLowerBound: true }) });
+  const subject = stopsWrites(excerpt) ? 'writes stopped for' : `${outages.length > 1 ? 'outages' : 'an outage'} took`;
+  return `${subject} ${total}${outages.length > 1 ? ' in total' : ''}`;
+}
+
+const MIN_TITLE_US = 1_000_000;
+
+function knowsOutages({ blindSpots }: Chronicle, { knowsRoles, provenance }: Excerpt): boolean {
+  return knowsRoles && (provenance.origin !== 'program' || blindSpots.length === 0);
+}
+
+function doubtsOfAll(outages: readonly Outage[]): Doubts {
+  return {
+    ...(outages.some(({ isEstimate }) => isEstimate) && { isEstimate: true }),
+    ...(outages.some(({ isLowerBound }) => isLowerBound) && { isLowerBound: true }),
+  };
+}
+
+function tellOutagesAndBlindSpots(chronicle: Chronicle, excerpt: Excerpt): string {
   const { toUs, knowsRoles } = excerpt;
   if (!knowsRoles) return 'Unknown, because the file does not say which nodes led.';
-  if (excerpt.provenance.origin === 'program' && chronicle.blindSpots.length > 0) {
-    return 'Unknown, because the file lacks the state of some members.';
-  }
+  if (!knowsOutages(chronicle, excerpt)) return 'Unknown, because the file lacks the state of some members.';
   const first = chronicle.outages.find(({ isFirstWait }) => isFirstWait === true);
   if (first !== undefined && first.end === undefined) {
     const what = stopsWrites(excerpt)
@@ -68,6 +104,10 @@ function tellNoOutage(chronicle: Chronicle, first: Outage | undefined, excerpt: 
   const start =
     first?.end && origin === 'simulator' ? `The first leader was ready at ${reportMoment(first.end.atUs)}. ` : '';
   const view = origin === 'real' ? 'As far as the events show, ' : '';
+  if (chronicle.stalls.length === 0) {
+    return start + capitalize(`${view}${start === '' ? '' : 'after that, '}there was no outage.`);
+  }
+  // Beside a stall, "no outage" would read as a contradiction.
   const quorum = nameQuorum(excerpt);
   const kept = start === '' ? `a leader kept its ${quorum} once there was one.` : `it kept its ${quorum}.`;
   return start + capitalize(view + (first === undefined ? `a leader had a ${quorum} all the time.` : kept));
@@ -83,14 +123,12 @@ function tellSeenOutages(
   const { toUs } = excerpt;
   const later = laterOutages(chronicle);
   if (later.length === 0) return undefined;
-  const isPlain = stopsWrites(excerpt);
+  // Beside a stall, the outages are not all the times in which writes stopped.
+  const isPlain = stopsWrites(excerpt) && chronicle.stalls.length === 0;
   const hasSeveral = later.length > 1;
   const isOpen = later.at(-1)?.end === undefined;
   const longestUs = findLongestUs(later, toUs);
-  const doubts: Doubts = {
-    ...(later.some(({ isEstimate }) => isEstimate) && { isEstimate: true }),
-    ...(later.some(({ isLowerBound }) => isLowerBound) && { isLowerBound: true }),
-  };
+  const doubts = doubtsOfAll(later);
   // An outage of which the page saw only a part can be longer than the longest.
   const length = markDoubts(durationOf(longestUs), {
     isEstimate: later.some((one) => one.isEstimate === true && lengthOf(one, toUs) === longestUs),

@@ -5,7 +5,7 @@ import { isShutdown } from '../../../core/run/action.ts';
 import { type ActionWords, CUT_FAULT, countTargets, joinNoted, nameSameCut, wordsOf } from './action-titles.ts';
 import type { Chronicle, NotedAction } from './chronicle.ts';
 import { reportMoment, timesOf } from '../names/report-names.ts';
-import { laterOutages } from './outage-summary.ts';
+import { laterOutages, nameDowntime } from './outage-summary.ts';
 import { countNodes, isFailure, isLostContact, nameStops } from './stop-words.ts';
 import { listPending, type WriteFates } from './write-fates.ts';
 import { listFacts } from '../facts/fact.ts';
@@ -24,8 +24,11 @@ export function titlesOf(chronicle: Chronicle, fates: WriteFates, excerpt: Excer
   const faults = nameFaults(chronicle);
   const result = nameResult(fates, excerpt, isBroken);
   const story = [...faults, ...(excerpt.provenance.origin === 'real' ? nameElections(chronicle) : [])];
-  if (story.length === 0) story.push(nameCalm(chronicle, excerpt));
+  const downtime = nameDowntime(chronicle, excerpt);
+  const calm = story.length === 0 ? nameCalm(chronicle, excerpt) : undefined;
+  if (calm !== undefined && (calm !== HAD_OUTAGE || downtime === undefined)) story.push(calm);
   if (excerpt.provenance.origin === 'real' && hasLostMajority(chronicle)) story.push('the majority was lost');
+  if (downtime !== undefined) story.push(downtime);
   // The first clause says for which time all of them hold.
   const sinceUs = findLateStartUs(excerpt);
   if (sinceUs !== undefined) story[0] = `from ${reportMoment(sinceUs)} on, ${story[0]}`;
@@ -101,6 +104,8 @@ function nameFaults({ actions }: Chronicle): readonly string[] {
   });
 }
 
+const HAD_OUTAGE = 'the cluster had an outage';
+
 /** Returns the first clause of the title for a run without an injected fault. */
 function nameCalm(chronicle: Chronicle, { knowsRoles, provenance }: Excerpt): string {
   const { actions, stops, partitions, facts } = chronicle;
@@ -116,7 +121,7 @@ function nameCalm(chronicle: Chronicle, { knowsRoles, provenance }: Excerpt): st
   if (elections.length > 1) return `${countOf(elections.length)} leaders were elected`;
   const hasLeader = chronicle.after.leadership.state === 'leader';
   if (provenance.origin === 'real' && !hasLeader) return 'the page saw no working leader at the end';
-  if (laterOutages(chronicle).length > 0) return 'the cluster had an outage';
+  if (laterOutages(chronicle).length > 0) return HAD_OUTAGE;
   if (provenance.origin === 'real') return 'the page saw no node fail';
   if (!hasLeader) return 'no leader was elected yet';
   return provenance.origin === 'program' ? 'the cluster kept its leader' : 'no node failed';

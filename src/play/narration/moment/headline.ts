@@ -11,7 +11,8 @@ import { rulesIn, tally } from '../../../core/timeline/view/quorum.ts';
 import { hasBrokenRules, type ViewContext } from '../../cluster-state/view-context.ts';
 import { nearestMajority } from '../../cluster-state/nearest-majority.ts';
 import { hasLostMembers, obstacleOf, presentConfiguration } from '../../../core/timeline/view/membership.ts';
-import type { NodeView, View } from '../../../core/timeline/view/view.ts';
+import { findLastingStall } from '../../../core/timeline/view/stalls.ts';
+import { type NodeView, outagesIn, type View } from '../../../core/timeline/view/view.ts';
 import { isReconnecting, type NameNode, namesIn } from '../names/devices.ts';
 import { chanceOf, findCandidates } from '../../cluster-state/elections.ts';
 import { type Narrated, contextOf } from '../narrated.ts';
@@ -75,7 +76,7 @@ function describeState(narrated: Narrated): HeadlineText {
   if (named !== undefined && (problem?.type === 'unseen' || problem?.type === 'offline')) return say(...named);
   const isDisputed = context.origin !== 'program' && findDisagreement(view).length > 0;
   // The line below a problem does not wrap, and its count of voters would hold for only some nodes.
-  if (named !== undefined) return say(named[0], isDisputed ? DISAGREEMENT : named[1], true);
+  if (named !== undefined) return withStall(say(named[0], isDisputed ? DISAGREEMENT : named[1], true), context);
   const leader = leaders.find(({ state }) => state === 'working');
   const untold = tellUnknownRoles(view);
   if (untold !== undefined && leaders.length === 0) {
@@ -86,7 +87,19 @@ function describeState(narrated: Narrated): HeadlineText {
   }
   const text =
     leader === undefined ? describeLeaderless(context, account, name) : describeLeader(context, account, leader, name);
-  return isDisputed && !text.isBroken ? { ...text, detail: `${text.detail} ${DISAGREEMENT}` } : text;
+  return withStall(
+    isDisputed && !text.isBroken ? { ...text, detail: `${text.detail} ${DISAGREEMENT}` } : text,
+    context,
+  );
+}
+
+/** The usual line would suggest that all is well. During an outage, that line already tells the wait. */
+function withStall(text: HeadlineText, { view, nowUs }: ViewContext): HeadlineText {
+  const stall = findLastingStall(view, nowUs);
+  if (stall === undefined || view.leadership.state !== 'leader' || view.world.byHand === true) return text;
+  if (outagesIn(view, Infinity).some(({ toUs }) => toUs === Infinity)) return text;
+  const runningTime = momentOf(nowUs - stall.fromUs, 1);
+  return { ...text, detail: `No write has been acknowledged for ${runningTime}.`, runningTime };
 }
 
 function describeLeader(

@@ -11,6 +11,7 @@ export const keyMarks = [
   { name: 'split', meaning: 'A split network, with its borders', path: 'M0 7H28' },
   { name: 'away', meaning: 'The page was away', path: 'M0 0H28V14H0z' },
   { name: 'outage', meaning: 'No write could commit', path: 'M0 7H28' },
+  { name: 'stall', meaning: 'A stall: writes wait, and none is acknowledged', path: 'M0 7H28' },
   { name: 'rate', meaning: 'Commits over time', path: 'M0 14V6H12V12H18V4H28V14z' },
   { name: 'message', meaning: 'A message', path: 'M6 1L22 13' },
   { name: 'reply', meaning: 'A reply on the running clock', path: 'M6 13L22 1' },

@@ -1,3 +1,4 @@
+import { toldStallsIn } from '../../../core/timeline/view/stalls.ts';
 import { outagesIn } from '../../../core/timeline/view/view.ts';
 import { fontOf, heightOfLine, type Label, placeNames, SPACE_PX } from './labels.ts';
 import { isBroken } from './marks.ts';
@@ -29,7 +30,9 @@ export function drawActions(pen: Pen, labels: readonly Label[]): void {
   context.globalAlpha = 1;
 }
 
-/** A thin rule above the lanes while no write could commit. */
+const DASH_PX = 4;
+
+/** A thin rule above the lanes while no write could commit, and a dashed one during a stall. */
 export function drawOutages({ context, lanes, palette, tables, window, x, endUs, drawn }: Pen): void {
   const { view, outline } = tables.whole;
   if (!outline.knowsRoles) return;
@@ -40,6 +43,14 @@ export function drawOutages({ context, lanes, palette, tables, window, x, endUs,
     drawn?.add('outage');
     const fromX = x(Math.max(fromUs, window.fromUs));
     context.fillRect(fromX, lanes.top - 4, Math.max(2, x(Math.min(toUs, window.toUs)) - fromX), 2);
+  }
+  for (const { fromUs, toUs } of toldStallsIn(view, endUs)) {
+    if (toUs < window.fromUs || fromUs > window.toUs) continue;
+    drawn?.add('stall');
+    const toX = x(Math.min(toUs, window.toUs));
+    for (let dashX = x(Math.max(fromUs, window.fromUs)); dashX < toX; dashX += 2 * DASH_PX) {
+      context.fillRect(dashX, lanes.top - 4, Math.max(2, Math.min(DASH_PX, toX - dashX)), 2);
+    }
   }
 }
 

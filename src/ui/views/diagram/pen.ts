@@ -61,6 +61,7 @@ export type KeyMark =
   | 'split'
   | 'away'
   | 'outage'
+  | 'stall'
   | 'rate'
   | 'message'
   | 'reply'

@@ -13,6 +13,7 @@ import { describePlace } from './describe-window.ts';
 import type { DiagramCanvas, DiagramEpisodes } from './diagram-canvas.ts';
 import { MergedMarksTip } from './merged-marks.tsx';
 import { countOf, secondsOf, splitFew } from '../../../core/base/text.ts';
+import { toldStallsIn } from '../../../core/timeline/view/stalls.ts';
 import { findMoveNumber } from '../../../core/timeline/view/move-columns.ts';
 
 /** How near to a mark the mouse must be. */
@@ -117,6 +118,7 @@ function explainPlace(whole: Timeline, canvas: DiagramCanvas, x: number, y: numb
   const change = whole.view.leaderChanges.find(
     ({ lostUs, electedUs, committedUs = electedUs }) => lostUs <= atUs && atUs <= committedUs,
   );
+  const stall = toldStallsIn(whole.view, canvas.endUs).find(({ fromUs, toUs }) => fromUs <= atUs && atUs <= toUs);
   return (
     <>
       <strong>{`${move === undefined ? '' : `Move ${move}, `}${secondsOf(atUs)} s`}</strong>
@@ -127,6 +129,9 @@ function explainPlace(whole: Timeline, canvas: DiagramCanvas, x: number, y: numb
             ? `No leader until ${secondsOf(change.electedUs)} s, when ${change.leader} is elected in term ${change.term}.`
             : `${change.leader} leads term ${change.term}.`}
         </span>
+      )}
+      {stall !== undefined && (
+        <span>{`No write is acknowledged from ${secondsOf(stall.fromUs)} to ${secondsOf(stall.toUs)} s.`}</span>
       )}
       {atUs < canvas.heldFromUs && <span className="note">The page no longer holds the events of this moment.</span>}
       {/* The cost is a long text, so only the rule of the outage above the lanes has it. */}
