@@ -8,7 +8,7 @@ import { contextOf } from '../../../play/narration/narrated.ts';
 import { accountOf, isStandstill } from '../../../play/cluster-state/account.ts';
 import { findLeaseWait } from '../../../play/cluster-state/leases.ts';
 import { describeUnsent } from '../../../core/timeline/request-queries/unsent-requests.ts';
-import { nameStatus, spanAt } from '../../../core/timeline/view/outline.ts';
+import { nameStatus, type NodeSpan, spanAt } from '../../../core/timeline/view/outline.ts';
 import { findMoment, type Timeline } from '../../../core/timeline/timeline.ts';
 import type { Interruption, LeaderChange } from '../../../core/timeline/view/view.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
@@ -45,7 +45,12 @@ export function describeCause(
   // A late event may have ended that span before the outage.
   if (span === undefined || !outline.isOwnTime(span.toUs)) return undefined;
   if (span.status !== 'up') return `${former} was ${nameStatus(span)}`;
-  return span.role === 'leader' ? `${former} lost its majority` : `${former} stepped down`;
+  if (span.role !== 'leader') return `${former} stepped down`;
+  // A follower rejects its leader from the moment at which it leaves the term, although it is still in reach.
+  const leavesTerm = (spans: readonly NodeSpan[]): boolean =>
+    (spanAt(spans, lostUs - 1)?.term ?? Infinity) <= span.term && (spanAt(spans, lostUs)?.term ?? 0) > span.term;
+  const [follower] = [...outline.nodes].find(([, spans]) => leavesTerm(spans)) ?? [];
+  return follower === undefined ? `${former} lost its majority` : `${follower} left ${former} for a higher term`;
 }
 
 /** Says in a few words why a leader that stayed could not commit new writes. */
