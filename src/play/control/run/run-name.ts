@@ -21,10 +21,8 @@ export function nameRun({ seed, config, actions }: Run): string {
   const own = actions.filter(isOwn);
   const { nodes, sabotages = [] } = config;
   if (own.length === 0) return [pluralize(nodes, 'node'), `seed ${seed}`, ...sabotages].join(', ');
-  const text = own
-    .slice(0, MAX_NAMED_ACTIONS)
-    .map(({ action }) => nameAction(action))
-    .join(', ');
+  const names = own.slice(0, MAX_NAMED_ACTIONS).map(({ action }) => nameAction(action));
+  const text = names[0] === names[1] ? `${names[0]} twice` : names.join(', ');
   // Without their number, because the run can go on under this name.
   return capitalize(own.length > MAX_NAMED_ACTIONS ? `${text} and more` : text);
 }

@@ -2,7 +2,7 @@ import { countOf, oneLine, splitFew } from '../../../core/base/text.ts';
 import type { NodeId } from '../../../core/raft/types.ts';
 import { describeAsOne } from '../../../core/timeline/describe/action-groups.ts';
 import { isByMachine, isShutdown } from '../../../core/run/action.ts';
-import { listNodes, nameNode } from '../names/report-names.ts';
+import { listNodes, nameNode, timesOf } from '../names/report-names.ts';
 import type { Source } from '../words/wording.ts';
 import { commandOf, wordsOf } from './action-titles.ts';
 import type { NotedAction } from './chronicle.ts';
@@ -39,10 +39,12 @@ export function nameAsCommands(actions: readonly NotedAction[], source: Source):
 /** A sentence that lists the actions of an episode. Undefined if its title names them all. */
 export function listActions(all: readonly NotedAction[], source: Source): string | undefined {
   const actions = omitContactChanges(all);
-  const isEachNamed = actions.length <= 2 && omitNodeStarts(actions).length === actions.length;
+  const commands = listCommands(actions);
+  const isEachNamed = commands.length <= 2 && omitNodeStarts(actions).length === actions.length;
   if (isEachNamed || nameAsStatement(all, source) !== undefined || describeAsOne(all) !== undefined) return undefined;
-  const { few, rest } = splitFew(actions, 4);
-  return `The actions were: ${few.map(nameCommand).join('; ')}${rest > 0 ? `; and ${countOf(rest)} more` : ''}.`;
+  const { few } = splitFew(commands, 4);
+  const rest = few.reduce((left, { count }) => left - count, actions.length);
+  return `The actions were: ${few.map(({ text }) => text).join('; ')}${rest > 0 ? `; and ${countOf(rest)} more` : ''}.`;
 }
 
 function statementOf(action: NotedAction, source: Source): Clause | undefined {
@@ -82,9 +84,10 @@ function namePair(actions: readonly NotedAction[], source: Source): Clause | und
 function nameMainCommands(all: readonly NotedAction[]): string {
   const actions = omitNodeStarts(all);
   const [first] = actions;
-  if (first === undefined || actions.length <= 2) return actions.map(nameCommand).join(', and ');
+  const commands = listCommands(actions);
+  if (first === undefined || commands.length <= 2) return commands.map(({ text }) => text).join(', and ');
   const main = actions.find((action) => wordsOf(action).fault !== undefined) ?? first;
-  return `${nameCommand(main)}, and ${countOf(actions.length - 1)} more actions`;
+  return `${oneLine(commandOf(main), MAX_COMMAND_LENGTH)}, and ${countOf(actions.length - 1)} more actions`;
 }
 
 /** A new node is started first, and then added. So its start counts only if there is no other action. */
@@ -93,6 +96,16 @@ function omitNodeStarts(actions: readonly NotedAction[]): readonly NotedAction[]
   return others.length > 0 ? others : actions;
 }
 
-function nameCommand(action: NotedAction): string {
-  return oneLine(commandOf(action), MAX_COMMAND_LENGTH);
+/** Names a command that repeats only once: `reload the page twice`. */
+function listCommands(actions: readonly NotedAction[]): readonly { readonly text: string; readonly count: number }[] {
+  const commands: { readonly command: string; count: number }[] = [];
+  for (const command of actions.map(commandOf)) {
+    const last = commands.at(-1);
+    if (last?.command === command) last.count += 1;
+    else commands.push({ command, count: 1 });
+  }
+  return commands.map(({ command, count }) => ({
+    text: oneLine(command, MAX_COMMAND_LENGTH) + (count === 1 ? '' : ` ${timesOf(count)}`),
+    count,
+  }));
 }
