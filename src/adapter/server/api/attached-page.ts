@@ -24,6 +24,7 @@ import type { Supervision } from '../node/supervised-process.ts';
 import type { OpenedLink } from '../peers/transport.ts';
 import { type AttachableNode, CommandRefusedError, outgoingLinks } from './attachable-cluster-node.ts';
 import { ConnectionRequests } from './connection-requests.ts';
+import { claimForwarded } from './claim-forwarded.ts';
 import { EventFeed } from '../../protocol/event-feed.ts';
 import { errorMessage } from '../../../core/base/errors.ts';
 import {
@@ -120,14 +121,6 @@ export class AttachedPage {
     });
     socket.on('error', () => socket.terminate());
     socket.on('close', () => this.close());
-  }
-
-  /** Gives a forwarded request of this page the id that the page knows. */
-  #withOwnId(timed: TimelineEvent): TimelineEvent {
-    const { event } = timed;
-    const prefix = `${this.#requester}.`;
-    if (event.type !== 'request-forwarded' || !event.requestId.startsWith(prefix)) return timed;
-    return { ...timed, event: { ...event, requestId: event.requestId.slice(prefix.length) } };
   }
 
   /** Sends events that are not the node's own. */
@@ -232,7 +225,7 @@ export class AttachedPage {
       node.subscribe((events) => {
         // New nodes come with membership changes. Those are rare, and comparing the addresses costs time.
         if (events.some(({ event }) => event.type === 'configuration-changed')) this.#sendNodes();
-        this.#feed.add(events.map((event) => this.#withOwnId(event)));
+        this.#feed.add(events.map((event) => claimForwarded(event, this.#requester)));
       }),
       supervision?.subscribe(() => this.#sendProcesses()) ?? (() => undefined),
     ];

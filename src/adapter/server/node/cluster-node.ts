@@ -8,7 +8,7 @@ import type { KvStateMachine } from '../../../core/kv/state-machine.ts';
 import type { MembershipChange, MembershipRefusal } from '../../../core/raft/membership-change.ts';
 import type { RaftNode } from '../../../core/raft/raft-node.ts';
 import { membersOf, type NodeId } from '../../../core/raft/types.ts';
-import type { ActorId, EventBody, TimelineEvent } from '../../../core/timeline/events/event.ts';
+import type { EventBody, TimelineEvent } from '../../../core/timeline/events/event.ts';
 import type { RunConfig } from '../../../core/run/run.ts';
 import type { PeerTls } from '../peers/dialer.ts';
 import { FaultLayer } from '../../../core/driver/fault-layer.ts';
@@ -41,10 +41,8 @@ import { nameLegacyCluster } from './unnamed-cluster.ts';
 import { withMemoryLimits } from '../../../core/driver/real-node-config.ts';
 import { MembershipCommands } from './membership-commands.ts';
 import { countLocalMembers, SpacePolicy } from './space-policy.ts';
+import { UNNAMED_CLIENT } from '../../../core/run/client-actor.ts';
 import type { CommandTag } from '../../../core/timeline/events/command-tag.ts';
-
-/** The name of this node's own clients in its events. */
-const LOCAL_CLIENT: ActorId = 'c1';
 
 export interface ClusterNodeOptions {
   /** `n` and a number. */
@@ -365,7 +363,7 @@ export class ClusterNode {
       return cancel;
     }
     this.#requestCharacters += countMessageCharacters(message);
-    this.#eventLoop.push({ type: 'received', from: LOCAL_CLIENT, message: { ...message, requestId } });
+    this.#eventLoop.push({ type: 'received', from: UNNAMED_CLIENT, message: { ...message, requestId } });
     return cancel;
   }
 

@@ -1,3 +1,4 @@
+import { UNNAMED_CLIENT } from '../../run/client-actor.ts';
 import type { ActorId } from '../events/event.ts';
 
 /** The client whose person reads a text, which then says "you". Undefined: the text names all actors by their ids. */
@@ -8,12 +9,13 @@ export function subjectDoes(actor: ActorId, verb: string, reader: Reader): strin
   return actor === reader ? `You ${verb}` : `${actor} ${verb}s`;
 }
 
-/** `c1`, or `you`. */
+/** `c1`, `a client`, or `you`. */
 export function nameOf(actor: ActorId, reader: Reader): string {
+  if (actor === UNNAMED_CLIENT) return 'a client';
   return actor === reader ? 'you' : actor;
 }
 
 /** `c1's`, or `your`. */
 export function possessiveOf(actor: ActorId, reader: Reader): string {
-  return actor === reader ? 'your' : `${actor}'s`;
+  return actor === reader ? 'your' : `${nameOf(actor, reader)}'s`;
 }
