@@ -20,6 +20,7 @@ import { createPlaygroundStore, type Playground } from '../../state/store.ts';
 import { drawnViewOf } from '../../state/stage-view.ts';
 import { drawWords } from './draw-words.ts';
 import { countFirstVoters } from '../../views/logs/first-voters.ts';
+import { listEpisodeLines } from './episode-key.ts';
 import { KeyDrawing, layOutKey } from './key-drawing.tsx';
 import { LogsDrawing } from './logs-drawing.tsx';
 import { layOutLogs } from './logs-layout.ts';
@@ -108,11 +109,13 @@ export async function createDrawer(context: PlaygroundContextValue, theme: Theme
     drawDiagram(pen, { shownUs: cursor === undefined ? undefined : shownUs, trace: undefined, found: undefined });
     const run = runEpisodesOf(playground);
     const numbered = run.readAll(playground);
-    const titles = drawEpisodes(pen, { ...numbered, openPlace: undefined }).map(({ episode, number }) => {
+    const drawn = drawEpisodes(pen, { ...numbered, openPlace: undefined }).map(({ number }) => number);
+    const lines = listEpisodeLines(drawn.reverse(), (number) => {
+      const episode = numbered.episodes[number - numbered.firstNumber];
       const isOngoing = episode === numbered.episodes.at(-1) && playground.clock.file === undefined;
-      return { number, title: run.reader.tell(episode, isOngoing).title };
+      return episode === undefined ? '' : run.reader.tell(episode, isOngoing).title;
     });
-    const key = layOutKey(titles.reverse(), pen.drawn, width);
+    const key = layOutKey(lines, pen.drawn, width);
     return {
       markup: marks.markup + markupOf(<KeyDrawing layout={key} top={height} />),
       width,
