@@ -21,7 +21,8 @@ const HTML_HEAD = /^[ \t]*(?:<.*)?<title>[^<]*Whitewater\s+timeline/m;
 
 const links: Readonly<Record<ReportFormat, RegExp>> = {
   html: /<a\s+href="[^"#]*#run=([^".]*)/,
-  markdown: /^[ \t>]*Whitewater timeline [^#]*#run=([^.>)]*)/m,
+  // A name or a key has a backslash before its `#`.
+  markdown: /^[ \t>]*Whitewater timeline [^#]*(?<!\\)#run=([^.>)]*)/m,
   link: LINK_LINE,
 };
 

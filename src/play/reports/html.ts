@@ -32,7 +32,7 @@ export function* writeHtmlReport(
   const columns = { time: 'Time (ms)', timeWidth: 96, lanes: [...excerpt.nodes, 'clients'] };
   yield (
     htmlHead(
-      `${report.title} · Whitewater timeline`,
+      [report.runName ?? [], report.title, 'Whitewater timeline'].flat().join(' · '),
       reportStyle + (report.moves === undefined && excerpt.handMessages.length === 0 ? '' : movesStyle),
     ) + openBody(columns)
   );
@@ -83,7 +83,7 @@ export function* writeHtmlReport(
   yield `${advanceTo(Infinity)}${closeEpisode()}<footer>${notes.join('')}</footer>\n${embedded?.comment ?? writeRunComment(excerpt)}</body>\n</html>\n`;
 }
 
-function writeHead({ about, title, facts, caveat }: Report, { link }: Excerpt): string {
+function writeHead({ runName, about, title, facts, caveat }: Report, { link }: Excerpt): string {
   const opener = link === undefined ? '' : `<a href="${escapeHtml(link)}">Open in the playground</a>`;
   const list = facts.map(
     ({ subject, text, isBroken }) =>
@@ -91,7 +91,7 @@ function writeHead({ about, title, facts, caveat }: Report, { link }: Excerpt): 
   );
   return `<header><div><span>${escapeHtml(['Whitewater timeline', ...about].join(' · '))}</span>${opener}</div>
 <h1>${escapeHtml(title)}</h1>${caveat === undefined ? '' : `<p>${escapeHtml(caveat)}</p>`}
-<dl>${list.join('')}</dl></header>
+<dl>${runName === undefined ? '' : `<dt>Run</dt><dd>${escapeHtml(runName)}</dd>`}${list.join('')}</dl></header>
 `;
 }
 

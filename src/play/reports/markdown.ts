@@ -95,13 +95,14 @@ function foldEvents({ events }: ToldEpisode, kept: readonly string[]): string {
   return `<details><summary>${pluralize(events, 'event')}</summary>\n\n${list}${note}</details>\n\n`;
 }
 
-function writeHead({ title, about, caveat, facts }: Report, { link }: Excerpt): string {
+function writeHead({ runName, title, about, caveat, facts }: Report, { link }: Excerpt): string {
   const opener = link === undefined ? [] : [`[Open in the playground](<${link}>)`];
+  const items = runName === undefined ? facts : [{ subject: 'Run', text: runName }, ...facts];
   return [
     `# ${escapeMarkdown(title)}`,
     ['Whitewater timeline', ...about, ...opener].join(' · '),
     ...(caveat === undefined ? [] : [caveat]),
-    facts.map(({ subject, text }) => `- **${subject}:** ${escapeMarkdown(text)}`).join('\n'),
+    items.map(({ subject, text }) => `- **${subject}:** ${escapeMarkdown(text)}`).join('\n'),
     '',
   ].join('\n\n');
 }

@@ -1,4 +1,4 @@
-import { durationOf, countOf, listed, percent, pluralize } from '../../core/base/text.ts';
+import { durationOf, countOf, listed, oneLine, percent, pluralize } from '../../core/base/text.ts';
 import { describeRegions } from '../../core/timeline/describe/describe-regions.ts';
 import { shownDelay } from '../../core/timeline/describe/words.ts';
 import type { RunConfig } from '../../core/run/run.ts';
@@ -13,6 +13,8 @@ import { type ReportExcerpt, tellEpisodes, type ToldEpisode } from './report-epi
 
 /** A timeline as a story. The HTML page and the Markdown file only lay it out. */
 export interface Report extends Summary {
+  /** The name that the person gave to the run. */
+  readonly runName: string | undefined;
   /** The line above the title: `3 nodes`, `2.50 s`, `seed 42`. */
   readonly about: readonly string[];
   /** Set if the report does not begin with the run. */
@@ -35,6 +37,7 @@ export function* createReport(excerpt: ReportExcerpt): Generator<string, Report,
   const source = { simulator: `seed ${seed}`, real: 'a real cluster', program: 'another program' }[provenance.origin];
   return {
     ...summarize(chronicle, findWriteFates(chronicle, excerpt), excerpt),
+    runName: excerpt.runName && oneLine(excerpt.runName),
     about: [countNodes(excerpt), durationOf(toUs - fromUs), source, ...(date === undefined ? [] : [date])],
     caveat: earlier ?? describeStart(excerpt),
     episodes,
@@ -90,7 +93,7 @@ function describeConfig(config: RunConfig): string {
     config.sessions !== undefined && 'sessions',
     config.leases !== undefined && `leases of ${config.leases.durationMs} ms`,
   ].filter((setting) => setting !== false);
-  return `${settings.join(', ')}.${sabotages.length === 0 ? '' : ` Broken on purpose: ${listed(sabotages)}.`}`;
+  return `The run started with ${settings.join(', ')}.${sabotages.length === 0 ? '' : ` Broken on purpose: ${listed(sabotages)}.`}`;
 }
 
 /** The report of a real cluster also lists the devices that were removed. */

@@ -3,6 +3,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { decodeLink } from '../../../src/play/control/run/run-link.ts';
 import { startOfFileName } from '../../../src/ui/features/share/file-name.ts';
 import { ShareDialog } from '../../../src/ui/features/share/share-dialog.tsx';
+import { savedRunsOf } from '../../../src/ui/state/runs/saved-runs.ts';
 import { act } from '../act.ts';
 import { withKey } from '../with-key.ts';
 
@@ -79,11 +80,41 @@ it('another format keeps the chosen time, and the CSV file begins with a byte or
 it('the files of a real cluster are named by the local time, because it has no seed', async () => {
   const { clock } = (await withKey(<ShareDialog />)).playground.store.getState();
   const real = { ...clock, file: { origin: 'real' } } as typeof clock;
-  expect(startOfFileName({ seed: 0, clock: real }, new Date(2027, 0, 5, 9, 7))).toBe('whitewater-2027-01-05-0907');
+  expect(startOfFileName({ seed: 0, clock: real }, undefined, new Date(2027, 0, 5, 9, 7))).toBe(
+    'whitewater-2027-01-05-0907',
+  );
   const recording = {
     ...clock,
     file: { origin: 'real', startedAt: new Date(2027, 0, 2, 8, 5).toISOString() },
   } as typeof clock;
   expect(startOfFileName({ seed: 0, clock: recording })).toBe('whitewater-2027-01-02-0805');
   expect(startOfFileName({ seed: 7, clock })).toBe('whitewater-7');
+});
+
+it('only a name that the person gave to a run names its files, and its report', async () => {
+  const screen = await withKey(<ShareDialog />);
+  const { store, actions } = screen.playground;
+  const saved = savedRunsOf(store, actions);
+  const createAddress = vi.spyOn(URL, 'createObjectURL').mockReturnValue('#file');
+  onTestFinished(() => createAddress.mockRestore());
+  const save = async (tab: string, action: string): Promise<string> => {
+    await screen.press(findButton(tab), 'Enter');
+    await screen.until(() => findButton(action)?.getAttribute('aria-disabled') === 'false' || undefined);
+    await screen.click(findButton(action));
+    return screen.until(() => /Saved as (\S+\.(?:html|json|yaml))\./.exec(document.body.textContent)?.[1]);
+  };
+  await saved.savePresent();
+  await act(async () => actions.show('export-events'));
+  expect(await save('Event timeline', 'Save timeline')).toMatch(/^whitewater-\d+\.timeline\.html$/);
+  await screen.press(document.querySelector('[role=dialog]'), 'Escape');
+
+  await saved.list.rename(saved.presentId ?? '', 'No pre-vote: 1/2');
+  await screen.playTo(2_100);
+  await saved.savePresent();
+  await act(async () => actions.show('export-events'));
+  expect(await save('Event timeline', 'Save timeline')).toBe('whitewater-No-pre-vote-1-2.timeline.html');
+  const report = createAddress.mock.lastCall?.[0] as Blob;
+  expect(await report.text()).toContain('<dd>No pre-vote: 1/2</dd>');
+  expect(await save('Run file', 'Save run')).toBe('whitewater-No-pre-vote-1-2.run.json');
+  expect(await save('Record as a story', 'Save story')).toBe('whitewater-No-pre-vote-1-2.story.yaml');
 });

@@ -43,6 +43,8 @@ export interface SavedAttempt {
 export interface ListedRun {
   readonly id: string;
   readonly name: string;
+  /** The person has typed the name. */
+  readonly isRenamed?: true | undefined;
   /** Real milliseconds since 1970. */
   readonly savedMs: number;
   readonly sizeBytes: number;
@@ -55,6 +57,7 @@ const id = v.pipe(v.string(), v.maxLength(80));
 /** The run itself is checked when it is opened. */
 const recordSchema = v.object({
   name: v.pipe(v.string(), v.maxLength(MAX_NAME_LENGTH)),
+  isRenamed: v.optional(v.literal(true)),
   savedMs: v.number(),
   sizeBytes: v.number(),
   parent: v.optional(v.object({ id, untilUs: v.number() })),
@@ -151,7 +154,7 @@ export class RunList {
   async rename(key: string, name: string): Promise<void> {
     const short = startOf(name.trim(), MAX_NAME_LENGTH);
     if (short === '') throw new ClusterError('A run needs a name.');
-    await this.#write(key, (present) => (isRecord(present) ? { ...present, name: short } : present));
+    await this.#write(key, (present) => (isRecord(present) ? { ...present, name: short, isRenamed: true } : present));
   }
 
   async delete(key: string): Promise<void> {

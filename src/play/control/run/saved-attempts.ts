@@ -82,6 +82,7 @@ async function write(list: RunList, run: Run, attempt: Attempt & SavedAttempt, h
       return {
         run,
         name: isRenamed ? present.name : nameOf(title, attempt),
+        ...(isRenamed && { isRenamed: present.isRenamed }),
         attempt: { yaml, moves, isSolved, digest },
       };
     });

@@ -15,8 +15,8 @@ import type { View } from '../../../core/timeline/view/view.ts';
 import { openPlace, type PlaceId } from '../../state/places.ts';
 import { presentingStore, setPresenting } from '../../state/presenting.ts';
 import { copyLink } from '../../state/runs/copy-link.ts';
-import { openSample, sampleTraces, saveRun } from '../../state/runs/files.ts';
-import { readSharedRun } from '../../state/runs/shared-run.ts';
+import { openSample, sampleTraces } from '../../state/runs/files.ts';
+import { saveRun } from '../../state/runs/save-run.ts';
 import { returnToOwnCluster } from '../../state/runs/own-cluster.ts';
 import { typedNamesOf } from '../../state/runs/typed-answer.ts';
 import { canShowMap, chooseStageView } from '../../state/stage-view.ts';
@@ -287,7 +287,7 @@ export function paletteItems(playground: Playground): readonly PaletteItem[] {
     {
       label: 'Save run',
       group: 'Run',
-      run: ({ store, actions }) => actions.attempt(() => saveRun(readSharedRun(store.getState()))),
+      run: ({ store, actions }) => actions.attempt(() => saveRun(store, actions)),
       reason: noRun,
     },
     {

@@ -27,7 +27,7 @@ const OFFERED_US = 10_000_000;
 /** How much an animation of a failover shows before and after it. */
 const MARGIN_US = 80_000;
 
-export function AnimationSection({ playground }: SectionProps) {
+export function AnimationSection({ playground, runName }: SectionProps) {
   const context = use(PlaygroundContext);
   const { clock } = playground;
   // Each offer replaces the fields, with what a person has typed into them.
@@ -50,7 +50,7 @@ export function AnimationSection({ playground }: SectionProps) {
     if (context === undefined) throw new Error('The animation needs a PlaygroundContext above it.');
     cancellation.current = new AbortController();
     const { signal } = cancellation.current;
-    const name = `${startOfFileName(playground)}-ring-${secondsOf(animated.toUs)}s.gif`;
+    const name = `${startOfFileName(playground, runName)}-ring-${secondsOf(animated.toUs)}s.gif`;
     const { animateRing } = await import('./animate.ts');
     const drawer = await createDrawer(context, theme);
     try {

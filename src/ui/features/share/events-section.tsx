@@ -30,13 +30,13 @@ const nodeFormats = formatNames.filter((name) => !allFormats.includes(name));
 const BYTE_ORDER_MARK = new Uint8Array([0xef, 0xbb, 0xbf]);
 
 /** Exports chosen events of the timeline, for people or for other tools. */
-export function EventsSection({ playground }: SectionProps) {
+export function EventsSection({ playground, runName }: SectionProps) {
   const [options, setOptions] = useState<ExportOptions>({ format: 'html', filter: {} });
   const [showsAll, setShowsAll] = useState(false);
   const { format, filter } = options;
   const { extension, mediaType, hint, slowFrom = Infinity, isReport = false, hasOneNode = false } = formatOf(format);
   const linked = useLink(playground, readRunAtOpening);
-  const { events, bytes, start, pieces, remarks = [], problem } = useExport(playground, options, linked);
+  const { events, bytes, start, pieces, remarks = [], problem } = useExport(playground, options, linked, runName);
   const { nodes } = playground.view.world;
   const offered = hasOneNode ? nodeFormats : showsAll ? allFormats : mainFormats;
   const isReading = pieces === undefined && bytes === 0;
@@ -47,7 +47,7 @@ export function EventsSection({ playground }: SectionProps) {
   const lacksLink = isReport && linked.problem === TOO_LONG;
   const notes = [...remarks, ...(lacksLink ? ['The run is too long for a link, so the report has none.'] : [])];
   const save = async (file: readonly Blob[]): Promise<string> => {
-    const name = `${startOfFileName(playground)}${hasOneNode ? `-${filter.node ?? nodes[0]}` : ''}.${extension}`;
+    const name = `${startOfFileName(playground, runName)}${hasOneNode ? `-${filter.node ?? nodes[0]}` : ''}.${extension}`;
     download(name, mediaType, format === 'csv' ? [BYTE_ORDER_MARK, ...file] : file);
     return `Saved as ${name}.`;
   };

@@ -32,7 +32,7 @@ type Range = (typeof ranges)[number]['value'];
 
 const remarks = { png: 'Sharp on slides and in chats.', svg: 'For print and drawing programs.' };
 
-export function PictureSection({ playground }: SectionProps) {
+export function PictureSection({ playground, runName }: SectionProps) {
   const { shownUs, clock } = playground;
   const [offers] = useState(() => ({ whole: findWholeStretch(playground), shown: findDiagramStretch(playground) }));
   const [range, setRange] = useState<Range>('whole');
@@ -46,7 +46,7 @@ export function PictureSection({ playground }: SectionProps) {
   const [stretch, setStretch] = useState<Stretch | undefined>(initial);
   const drawn = usePicture(playground, subject, theme, stretch ?? initial);
   const { picture } = drawn;
-  const name = `${startOfFileName(playground)}-${subject}-${secondsOf(shownUs)}s.${format}`;
+  const name = `${startOfFileName(playground, runName)}-${subject}-${secondsOf(shownUs)}s.${format}`;
   const save = async (saved: Picture): Promise<string> => {
     await savePicture(name, format, saved);
     return `Saved as ${name}.`;

@@ -2,7 +2,8 @@ import { Download } from 'lucide-react';
 import { useEffect, useState } from 'react';
 import { hasRun } from '../../../play/control/clock-status.ts';
 import { formatRun } from '../../../core/run-input/run-file.ts';
-import { saveRun } from '../../state/runs/files.ts';
+import { useActions, usePlaygroundStore } from '../../state/hooks.ts';
+import { saveRun } from '../../state/runs/save-run.ts';
 import { readSharedRunAtOpening } from './opening-moment.ts';
 import { describeNoRun, SectionForm, type SectionProps } from './section.tsx';
 import { PREVIEW_LENGTH, TextPreview } from './text-preview.tsx';
@@ -10,6 +11,8 @@ import { byteCount, pluralize } from '../../../core/base/text.ts';
 import { errorMessage } from '../../../core/base/errors.ts';
 
 export function RunSection({ playground }: SectionProps) {
+  const store = usePlaygroundStore();
+  const actions = useActions();
   const canSave = hasRun(playground.clock);
   const [{ start, remark }, setPreview] = useState({ start: '', remark: '' });
   useEffect(() => {
@@ -23,7 +26,8 @@ export function RunSection({ playground }: SectionProps) {
       (error: unknown) => setPreview({ start: '', remark: errorMessage(error) }),
     );
   }, [playground, canSave]);
-  const save = async (): Promise<string> => `Saved as ${await saveRun(readSharedRunAtOpening(playground))}.`;
+  const save = async (): Promise<string> =>
+    `Saved as ${await saveRun(store, actions, readSharedRunAtOpening(playground))}.`;
   return (
     <SectionForm action="Save run" icon={Download} perform={canSave ? save : undefined} subject={start} remark={remark}>
       {canSave ? (

@@ -8,6 +8,8 @@ import { errorMessage } from '../../../core/base/errors.ts';
 export interface SectionProps {
   /** As it was when the dialog opened. */
   readonly playground: Playground;
+  /** The name that the person gave to the run. */
+  readonly runName: string | undefined;
 }
 
 /** Says why the shown cluster has no run to save or link. */

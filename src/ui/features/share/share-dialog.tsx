@@ -1,8 +1,9 @@
 import { BookOpen, Code, Film, FileJson, Image, Link, ListOrdered, type LucideIcon } from 'lucide-react';
 import { Tabs } from 'radix-ui';
-import { type FunctionComponent, useState } from 'react';
+import { type FunctionComponent, useEffect, useState } from 'react';
 import { hasRun } from '../../../play/control/clock-status.ts';
-import { usePlaygroundStore, useShown } from '../../state/hooks.ts';
+import { useActions, usePlaygroundStore, useShown } from '../../state/hooks.ts';
+import { readGivenName } from '../../state/runs/given-name.ts';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
 import { AnimationSection } from './animation-section.tsx';
 import { EmbedSection } from './embed-section.tsx';
@@ -58,6 +59,7 @@ export function ShareDialog() {
 
 function Sections({ first }: { readonly first: SectionId }) {
   const playground = useOpening();
+  const runName = useGivenName();
   const isNarrow = useMedia('(--narrow)');
   return (
     <Tabs.Root className="export-sections" defaultValue={first} orientation={isNarrow ? 'horizontal' : 'vertical'}>
@@ -74,10 +76,18 @@ function Sections({ first }: { readonly first: SectionId }) {
           {playground === undefined ? (
             <p className="note">Waiting for the latest events…</p>
           ) : (
-            <Content playground={playground} />
+            <Content playground={playground} runName={runName} />
           )}
         </Tabs.Content>
       ))}
     </Tabs.Root>
   );
+}
+
+function useGivenName(): string | undefined {
+  const store = usePlaygroundStore();
+  const actions = useActions();
+  const [name, setName] = useState<string>();
+  useEffect(() => void readGivenName(store, actions).then(setName), [store, actions]);
+  return name;
 }

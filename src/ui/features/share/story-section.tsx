@@ -6,12 +6,12 @@ import { hasRun } from '../../../play/control/clock-status.ts';
 import { loadChunk } from '../../../play/control/load-chunk.ts';
 import type { Playground } from '../../state/store.ts';
 import { download } from '../../widgets/download.ts';
+import { startOfFileName } from './file-name.ts';
 import { readRunAtOpening } from './opening-moment.ts';
 import { describeNoRun, SectionForm, type SectionProps } from './section.tsx';
 import { PREVIEW_LENGTH, TextPreview } from './text-preview.tsx';
 
 interface Recording {
-  readonly name: string;
   readonly yaml: string;
   readonly size: string;
 }
@@ -21,15 +21,15 @@ async function record(playground: Playground): Promise<Recording> {
   const { recordStory } = await loadChunk(import('../../../learn/stories/record-story.ts'));
   const { yaml, steps } = await recordStory(run);
   const size = `${pluralize(steps, 'step')}, ${byteCount(new Blob([yaml]).size)}`;
-  return { name: `whitewater-${run.seed}.story.yaml`, yaml, size };
+  return { yaml, size };
 }
 
-function save({ name, yaml }: Recording): Promise<string> {
+function save(name: string, { yaml }: Recording): Promise<string> {
   download(name, 'application/yaml', [yaml]);
   return Promise.resolve(`Saved as ${name}.`);
 }
 
-export function StorySection({ playground }: SectionProps) {
+export function StorySection({ playground, runName }: SectionProps) {
   const canRecord = hasRun(playground.clock);
   const [recording, setRecording] = useState<Recording>();
   const [refusal, setRefusal] = useState(canRecord ? undefined : describeNoRun(playground));
@@ -40,7 +40,7 @@ export function StorySection({ playground }: SectionProps) {
     <SectionForm
       action="Save story"
       icon={Download}
-      perform={recording && (() => save(recording))}
+      perform={recording && (() => save(`${startOfFileName(playground, runName)}.story.yaml`, recording))}
       subject={recording}
       remark={refusal === undefined && (recording?.size ?? 'Recording…')}
     >

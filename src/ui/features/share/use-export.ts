@@ -43,6 +43,7 @@ export function useExport(
   { liveTimeline: timeline, seed, clock, control }: Playground,
   options: ExportOptions,
   linked: Linked,
+  runName: string | undefined,
 ): Written {
   const [last, setLast] = useState<{ readonly options: ExportOptions; readonly written: Written }>();
   // The clock changes at every frame, but the provenance changes only with the timeline.
@@ -95,6 +96,7 @@ export function useExport(
         checked,
         link,
         run,
+        runName,
       };
       const filter = { ...chosen, toUs: Math.min(chosen.toUs ?? Infinity, status.nowUs) };
       const prepared = prepareExport(whole, { ...options, filter, withOwnTimes, kept, ...context });
@@ -128,6 +130,6 @@ export function useExport(
     return () => {
       isWanted = false;
     };
-  }, [timeline, control, seed, options, isReport, link, waitsForLink]);
+  }, [timeline, control, seed, options, isReport, link, waitsForLink, runName]);
   return last?.options === options ? last.written : nothing;
 }

@@ -4,8 +4,8 @@ import { htmlOfFrame, parseFrameParts } from '../embed-parts.ts';
 import { chapterInAddress, logsInAddress, placeInAddress } from '../places.ts';
 import type { Playground, PlaygroundActions, PlaygroundStore, ShownChallenge } from '../store.ts';
 import { drawnViewOf } from '../stage-view.ts';
-import { saveRun } from './files.ts';
 import { nameInTitle } from './run-titles.ts';
+import { saveRun } from './save-run.ts';
 import { savedRunsOf } from './saved-runs.ts';
 import { readSharedRun } from './shared-run.ts';
 import { countOf, secondsOf } from '../../../core/base/text.ts';
@@ -54,7 +54,7 @@ export async function copyLink(
   const pending = nameOfRun(store, actions).then((name) => createLink(store.getState(), name));
   const [link, isCopied] = await Promise.all([pending, copyWhenReady(pending.then((made) => made && textOf(made)))]);
   if (link === undefined) {
-    const accept = (): void => actions.attempt(() => saveRun(readSharedRun(store.getState())));
+    const accept = (): void => actions.attempt(() => saveRun(store, actions));
     actions.notify('problem', TOO_LONG, { label: 'Save run', accept });
     return;
   }

@@ -1,10 +1,7 @@
-import type { Run } from '../../../core/run/run.ts';
 import { ClusterError } from '../../../play/control/cluster-error.ts';
 import { fetchPageFile } from '../../../play/control/browser/kept-files.ts';
 import { loadChunk } from '../../../play/control/load-chunk.ts';
 import type { TimeUnit } from '../../../core/check/traces/trace.ts';
-import { formatRun } from '../../../core/run-input/run-file.ts';
-import { download } from '../../widgets/download.ts';
 import type { PlaygroundActions, PlaygroundStore } from '../store.ts';
 
 /**
@@ -52,12 +49,4 @@ export async function openSample(store: PlaygroundStore, path: string, actions: 
   const response = await fetchPageFile(path);
   if (!response.ok) throw new ClusterError('The server of this page does not have the sample.');
   await openFile(store, new File([await response.blob()], path.replace(/^.*\//, '')), actions);
-}
-
-/** Saves the run as a file that {@link openFile} replays. Resolves to the name of the file. */
-export async function saveRun(reading: Promise<Run>): Promise<string> {
-  const run = await reading;
-  const name = `whitewater-${run.seed}.run.json`;
-  download(name, 'application/json', [formatRun(run)]);
-  return name;
 }

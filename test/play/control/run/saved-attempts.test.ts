@@ -109,7 +109,7 @@ it('brings a deleted attempt back only with a further move, and keeps a name tha
   expect(await listNames(list)).toEqual([]);
   await list.rename((await tab.move()).state.attemptId ?? '', 'Mine');
   await tab.move();
-  expect(await listNames(list)).toEqual(['Mine']);
+  expect((await list.read()).runs).toMatchObject([{ name: 'Mine', isRenamed: true }]);
 });
 
 it('saves the win of an attempt that has an entry in a full list, and refuses a new entry', async () => {
