@@ -1,6 +1,7 @@
 import type { Checked } from '../timeline/export/excerpt.ts';
 import type { Timeline } from '../timeline/timeline.ts';
-import { invariantNames } from './invariants/invariant-catalog.ts';
+import { invariantCatalog, invariantNames } from './invariants/invariant-catalog.ts';
+import { tellSkips } from './invariants/skip-words.ts';
 import { createClientChecker, RunChecker, type RunOrigin } from './run-checker.ts';
 
 /** Checks a whole timeline for its report, in steps. Violations are marked in the outline of the timeline. */
@@ -16,11 +17,19 @@ export function* checkTimeline(timeline: Timeline, origin: RunOrigin): Generator
     if (!checker.isBehind) break;
     yield undefined;
   }
-  const { from, ended, verdict } = checker.report;
+  const { from, ended, unwatched, verdict } = checker.report;
+  const skipped = checker.names.flatMap((name) => {
+    const skips = checker.skipsOf(name);
+    if (skips.length === 0) return [];
+    const fromUs = Math.min(...skips.map((skip) => skip.fromUs));
+    return [{ fromUs, description: tellSkips(skips, invariantCatalog[name].title) }];
+  });
   return {
     invariants: checker.names.length,
-    areAll: checker.names.length === invariantNames.length && from === 0,
-    isLinearizable: checker.judgesClients && from === 0 && ended > 0 && verdict.type === 'linearizable',
+    areAll: checker.names.length === invariantNames.length && from === 0 && origin.file?.isPartial !== true,
+    skipped,
+    isLinearizable:
+      checker.judgesClients && from === 0 && ended > 0 && unwatched === 0 && verdict.type === 'linearizable',
   };
 }
 

@@ -11,6 +11,7 @@ import {
   invariantNames,
   type Violation,
 } from './invariants/invariant-catalog.ts';
+import { beginPeriod, type Skip } from './invariants/coverage.ts';
 import { InvariantChecker } from './invariants/invariant-checker.ts';
 import { RealInvariantChecker, realInvariantNames } from './invariants/real-invariant-checker.ts';
 import type { HistoryOperation } from './linearizability/compiled-history.ts';
@@ -19,13 +20,14 @@ import {
   LinearizabilityChecker,
   type LinearizabilityVerdict,
 } from './linearizability/linearizability-checker.ts';
+import { withMissedWrite } from './linearizability/missed-write-words.ts';
 
 /** The number of events between two looks at the real clock. */
 const SLICE_EVENTS = 512;
 /** A longer search ends with the verdict "unknown", so that the page does not freeze. */
 const LIVE_LIMITS = { ...DEFAULT_SEARCH_LIMITS, maxConfigurations: 50_000 };
 
-type Checker = Pick<InvariantChecker, 'violation' | 'violations' | 'checkCount'> & {
+type Checker = Pick<InvariantChecker, 'violation' | 'violations' | 'checkCount' | 'skipsOf'> & {
   readonly see: (event: TimelineEvent) => unknown;
 };
 
@@ -70,8 +72,12 @@ export interface RunReport {
   readonly verdict: LinearizabilityVerdict;
   /** The operation that no order explains. Its moments are indexes of the timeline. */
   readonly culprit: HistoryOperation | undefined;
+  /** The acknowledged write that the culprit has missed. */
+  readonly missedWrite: Operation | undefined;
   /** The number of ended requests that the verdict covers. */
   readonly ended: number;
+  /** The number of requests that it leaves out, because the checker remembered too many. */
+  readonly unwatched: number;
   readonly staleReads: StaleReads;
 }
 
@@ -99,11 +105,13 @@ export class RunChecker {
   readonly #continues: boolean;
   #from: number;
   #seen = 0;
-  #hasGap = false;
+  /** Set once the invariants are no longer checked. */
+  #gap: Skip | undefined;
   #invariants: Checker;
   #clients: LinearizabilityChecker;
   #verdict: LinearizabilityVerdict = { type: 'linearizable', configurations: 0 };
   #culprit: HistoryOperation | undefined;
+  #missedWrite: Operation | undefined;
   readonly #missedWrites = new MissedWrites();
   #staleReads = noStaleReads;
   #judged = 0;
@@ -135,7 +143,9 @@ export class RunChecker {
       violation: this.#invariants.violation,
       verdict: this.#verdict,
       culprit: this.#culprit,
+      missedWrite: this.#missedWrite,
       ended: this.#clients.history.ended,
+      unwatched: this.#clients.history.missed,
       staleReads: this.#staleReads,
     };
   }
@@ -152,6 +162,12 @@ export class RunChecker {
   /** Returns how often an invariant was put to the test. */
   checkCount(name: InvariantName): number {
     return this.#invariants.checkCount(name);
+  }
+
+  /** Returns when and why an invariant skipped comparisons. */
+  skipsOf(name: InvariantName): readonly Skip[] {
+    const skips = this.#invariants.skipsOf(name);
+    return this.#gap === undefined ? skips : [...skips, this.#gap];
   }
 
   get judgesClients(): boolean {
@@ -190,11 +206,13 @@ export class RunChecker {
     this.#verdict = this.#clients.verdict();
     if (this.#verdict.type !== 'not-linearizable' || this.#culprit !== undefined) return;
     this.#culprit = this.#clients.explain()?.culprit;
+    this.#missedWrite = this.#culprit && this.#clients.findMissedWrite(this.#culprit);
     const { invokedAt, returnedAt } = this.#culprit ?? { invokedAt: -1, returnedAt: -1 };
     const index = returnedAt === Infinity ? invokedAt : returnedAt;
     const answer = this.#timeline.at(index);
     if (answer !== undefined) {
-      this.#mark(index, answer.atUs, 'Linearizability', 'No order of the requests explains this answer.');
+      const description = withMissedWrite('No order of the requests explains this answer.', this.#missedWrite);
+      this.#mark(index, answer.atUs, 'Linearizability', description);
     }
   }
 
@@ -226,7 +244,7 @@ export class RunChecker {
     this.#seen += 1;
     this.#atUs = event.atUs;
     const known = this.violations.length;
-    if (!this.#hasGap) this.#invariants.see(event);
+    if (this.#gap === undefined) this.#invariants.see(event);
     const violation = this.violations[known];
     if (violation !== undefined) {
       this.#mark(this.#next - 1, event.atUs, invariantCatalog[violation.invariant].title, violation.description);
@@ -254,7 +272,7 @@ export class RunChecker {
     this.#judged = 0;
     // A checker that has missed events would report violations that are none, so it only keeps what it has found.
     if (this.violations.length === 0) this.#invariants = this.#createInvariantChecker();
-    else this.#hasGap = true;
+    else this.#gap ??= beginPeriod({ type: 'dropped-events' }, this.#atUs);
     if (this.#verdict.type !== 'not-linearizable') this.#clients = createClientChecker(this.#config);
   }
 }

@@ -7,6 +7,7 @@ import type { TimelineEvent } from '../../../src/core/timeline/events/event.ts';
 import { defaultRunConfig, type RunConfig } from '../../../src/core/run/run.ts';
 import { Timeline } from '../../../src/core/timeline/timeline.ts';
 import { RealInvariantChecker } from '../../../src/core/check/invariants/real-invariant-checker.ts';
+import { tellSkips } from '../../../src/core/check/invariants/skip-words.ts';
 import { RunChecker } from '../../../src/core/check/run-checker.ts';
 
 async function startCluster(config: Partial<RunConfig> = {}): Promise<ClusterControl> {
@@ -71,6 +72,34 @@ describe('The checker of a run', () => {
     }
   });
 
+  it('names the write that a read has missed, although an earlier verdict has forgotten that write', () => {
+    const timeline = new Timeline(defaultRunConfig);
+    const run = new RunChecker(timeline, defaultRunConfig);
+    for (const events of [
+      asked('r1', { type: 'set', key: 'x', value: '1' }, '1'),
+      asked('r2', { type: 'set', key: 'x', value: '2' }, '2'),
+      asked('r3', { type: 'get', key: 'x' }, '2'),
+      asked('r4', { type: 'get', key: 'x' }, '1'),
+    ]) {
+      timeline.append(events);
+      run.take(events);
+      run.judge();
+    }
+    expect(timeline.outline.violations[0]?.description).toContain('A read missed x=2,');
+  });
+
+  it('says that it has stopped checking if events are dropped after a violation', () => {
+    const timeline = new Timeline(defaultRunConfig, { maxEvents: 4 });
+    const run = new RunChecker(timeline, defaultRunConfig, {}, { continues: true });
+    timeline.append([{ atUs: 0, actor: 'n1', event: { type: 'halted', reason: 'Two leaders.' } }]);
+    run.advance(1, () => 0);
+    timeline.append(['r1', 'r2', 'r3', 'r4'].flatMap((id) => asked(id, { type: 'get', key: 'x' }, '')));
+    run.advance(1, () => 0);
+    expect(tellSkips(run.skipsOf('election-safety'))).toBe(
+      'Not checked since 0.00 s: the timeline dropped events before they were checked.',
+    );
+  });
+
   it('does not judge the clients if their first requests were dropped, because the values of the keys are unknown', () => {
     const timeline = new Timeline(defaultRunConfig, { maxEvents: 4 });
     timeline.append([
@@ -132,6 +161,15 @@ describe('The checker of a real cluster', () => {
     // A killed node still has its log, and can only apply it again.
     const broken = judged(applies('n1', 5, 1), stateReport('n1', 1, 5), applies('n1', 5, 2));
     expect(broken?.invariant).toBe('state-machine-safety');
+  });
+
+  it('says when it has started again, because it then compares nothing with earlier events', () => {
+    const watch = new RealInvariantChecker(defaultRunConfig, 0);
+    for (const event of [leads('n2', 3), stateReport('n2', 0, 0)]) watch.see(event);
+    expect(tellSkips(watch.skipsOf('election-safety'))).toBe(
+      'Not checked at 0.00 s: n2 reported an older state than before, so the check started again.',
+    );
+    expect(watch.skipsOf('no-halt')).toEqual([]);
   });
 
   it('does not check invariants that need the order or the history of events', () => {

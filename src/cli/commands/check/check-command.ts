@@ -35,6 +35,7 @@ import {
 import { invariantCatalog } from '../../../core/check/invariants/invariant-catalog.ts';
 import { InvariantChecker } from '../../../core/check/invariants/invariant-checker.ts';
 import { RealInvariantChecker } from '../../../core/check/invariants/real-invariant-checker.ts';
+import { withMissedWrite } from '../../../core/check/linearizability/missed-write-words.ts';
 import type { TimelineEvent } from '../../../core/timeline/events/event.ts';
 import { PARTIAL_HISTORY } from '../../../core/timeline/export/history.ts';
 import { isStaleRead } from '../../../core/timeline/requests/stale-reads.ts';
@@ -47,6 +48,7 @@ import { helpText } from '../../help/help-text.ts';
 import { parsePositiveInteger } from '../../option-parsers.ts';
 import { describeOtherShells, quoteWord } from '../../terminal/shell-words.ts';
 import { looksLikeLink } from './list-cells.ts';
+import { listSkippedChecks } from './skipped-checks.ts';
 import { explainRefusal } from '../../files/right-command.ts';
 
 interface CheckFlags extends ReadOptions {
@@ -85,6 +87,7 @@ Keys are absent at first. That is nil in a register, and nil or "" in a kv.
 Output with --json, one line:
   {"valid":true,"invariants":{…}}                           no violation, and how often each invariant was checked
   {"valid":true,"isPartial":true,…}                         the same, of a timeline that covers only a part of its run
+  {"valid":true,"skipped":{…},…}                            the same, and when and why each of these checks was skipped
   {"valid":false,"violated":…,"description":…}
   {"valid":false,"violated":"exam","rule":…,…}              of a timeline that whitewater test saved
   {"linearizable":true}                                     of a history
@@ -392,18 +395,32 @@ function checkRecording(recording: Recording, options: OutputOptions, terminal: 
     return reportExamFailure(examFailure, (value, text) => report({ ...value, ...extent, note }, text));
   }
   const verdict = clients.verdict();
+  const skips = listSkippedChecks(invariants, checker, clients).map((skip) => ({
+    ...skip,
+    text: withNames(skip.text, names),
+  }));
+  const skipped = skips.length > 0 && { skipped: Object.fromEntries(skips.map(({ name, text }) => [name, text])) };
+  const skipLines =
+    skips.length === 0 ? '' : `Skipped:\n${skips.map(({ title, text }) => `  ${title}. ${text}\n`).join('')}`;
   if (verdict.type === 'not-linearizable') {
-    const description = `The requests on the key ${JSON.stringify(verdict.key)} are not linearizable.`;
-    report({ valid: false, violated: 'linearizability', description }, `${description}\n`);
+    const culprit = clients.explain()?.culprit;
+    const description = withMissedWrite(
+      `The requests on the key ${JSON.stringify(verdict.key)} are not linearizable.`,
+      culprit && clients.findMissedWrite(culprit),
+    );
+    report({ valid: false, violated: 'linearizability', description, ...skipped }, `${description}\n${skipLines}`);
     return EXIT.no;
   }
   const lines = counts.map(([name, count]) => `  ${invariantCatalog[name].title}: ${pluralize(count, 'check')}\n`);
-  const checked =
-    lines.length === 0 ? 'None of its events is relevant to an invariant.\n' : `Checked:\n${lines.join('')}`;
+  const checked = `${skipLines}${lines.length === 0 ? '' : `Checked:\n${lines.join('')}`}`;
   const isPartOfRun = isPartial && recording.origin !== 'program';
   const part = isPartOfRun ? 'The file lacks events of its run, so this verdict covers only a part of that run.\n' : '';
-  const text = `No violation. This is ${format} with ${pluralize(events, 'event')}.\n${part}${crash}${checked}`;
-  report({ valid: true, ...extent, ...(isPartOfRun && { isPartial }) }, text);
+  const text = [
+    skips.length === 0 ? 'No violation.' : 'No violation was found, but some checks were skipped.',
+    ` This is ${format} with ${pluralize(events, 'event')}.\n${part}${crash}`,
+    checked === '' ? 'None of its events is relevant to an invariant.\n' : checked,
+  ].join('');
+  report({ valid: true, ...extent, ...skipped, ...(isPartOfRun && { isPartial }) }, text);
   return EXIT.ok;
 }
 

@@ -10,6 +10,7 @@ import {
 } from '../../raft/types.ts';
 import { BoundedMap, type Checks, type Invariant, type TrackedCluster, type TrackedNode } from './tracked-cluster.ts';
 import type { EventRef, ViolationDetails } from './invariant-catalog.ts';
+import { Coverage } from './coverage.ts';
 
 /** The number of terms, the last ones, whose quorums are remembered. */
 const MAX_REMEMBERED_QUORUMS = 64;
@@ -33,7 +34,7 @@ interface Quorum {
  */
 export class ConfigurationSafety implements Invariant {
   readonly name = 'configuration-safety';
-  checkCount = 0;
+  readonly coverage = new Coverage();
   /** By `term/candidate`. */
   readonly #votes = new BoundedMap<string, Map<NodeId, DiskId | undefined>>(MAX_REMEMBERED_QUORUMS * 4);
   readonly #elections = new BoundedMap<number, Quorum>(MAX_REMEMBERED_QUORUMS);
@@ -55,13 +56,13 @@ export class ConfigurationSafety implements Invariant {
     'commit-advanced': ({ rule, commitIndex }, at, cluster) =>
       rule === 'commit-majority' ? this.#checkCommit(at, commitIndex, cluster) : undefined,
     'configuration-changed': ({ configuration }, at, cluster) =>
-      this.#checkChange(cluster.node(at.event.actor), configuration),
+      this.#checkChange(at, cluster.node(at.event.actor), configuration),
   };
 
   #checkElection(at: EventRef, term: number, { id, configuration }: TrackedNode): ViolationDetails | undefined {
     const votes = this.#votes.get(`${term}/${id}`);
-    if (votes === undefined || configuration === undefined) return undefined;
-    this.checkCount += 1;
+    if (votes === undefined || configuration === undefined) return void this.#skipUnknown(at);
+    this.coverage.count();
     const voters = new Map(
       [...votes].filter(([voter, disk]) => isVoter(configuration, voter) && disk === configuration.disks?.[voter]),
     );
@@ -79,14 +80,17 @@ export class ConfigurationSafety implements Invariant {
   #checkCommit(at: EventRef, index: number, cluster: TrackedCluster): ViolationDetails | undefined {
     const { configuration, term, id, log } = cluster.node(at.event.actor);
     const entry = log.entryAt(index);
-    if (configuration === undefined || entry === undefined) return undefined;
-    this.checkCount += 1;
+    if (configuration === undefined || entry === undefined) return void this.#skipUnknown(at);
     // A disk that was lost after it acknowledged the entry counts: it never votes again.
+    const isOnDisk = (member: NodeId): boolean | undefined => holdsOnDisk(cluster.member(configuration, member), entry);
     const holders = new Map(
       membersOf(configuration)
-        .filter((member) => mayHoldOnDisk(cluster.member(configuration, member), entry))
+        .filter((member) => isOnDisk(member) !== false)
         .map((member) => [member, configuration.disks?.[member]]),
     );
+    const isProven = isQuorum(configuration, { has: (member) => isOnDisk(member) === true });
+    if (isProven || !isQuorum(configuration, holders)) this.coverage.count();
+    else this.#skipUnknown(at);
     if (!isQuorum(configuration, holders)) {
       const who = `${holders.size === 0 ? '' : 'only '}${listed(holders)} ${holders.size > 1 ? 'have' : 'has'}`;
       const description = `${id} commits entry ${index}, but ${who} it on disk, which is not a quorum of ${shown(configuration)}.`;
@@ -98,10 +102,12 @@ export class ConfigurationSafety implements Invariant {
     return election && checkOverlap(election, commit, election.at);
   }
 
-  #checkChange(node: TrackedNode, next: Configuration): ViolationDetails | undefined {
+  #checkChange(at: EventRef, node: TrackedNode, next: Configuration): ViolationDetails | undefined {
     const { id, role, term, log, commitIndex, configuration } = node;
-    if (role !== 'leader' || configuration === undefined) return undefined;
-    this.checkCount += 1;
+    if (role !== undefined && role !== 'leader') return undefined;
+    if (role === undefined || configuration === undefined) return void this.#skipUnknown(at);
+    if (membersOfBoth(configuration, next).length <= MAX_MEMBERS) this.coverage.count();
+    else this.coverage.skip({ type: 'too-many-members', limit: MAX_MEMBERS }, at.event.atUs);
     const change = `${id} changes the configuration from ${shown(configuration)} to ${shown(next)}`;
     const committedTerm = commitIndex === undefined ? undefined : log.termAt(commitIndex);
     if (committedTerm !== undefined && committedTerm !== term) {
@@ -111,6 +117,10 @@ export class ConfigurationSafety implements Invariant {
     if (quorum === undefined) return undefined;
     const description = `${change}, but ${quorum.join(', ')} are a quorum of the first that shares no node with a quorum of the second.`;
     return { description, nodes: [id, ...quorum] };
+  }
+
+  #skipUnknown({ event }: EventRef): void {
+    this.coverage.skip({ type: 'unknown-state' }, event.atUs);
   }
 }
 
@@ -127,12 +137,14 @@ function closestTo(term: number, quorums: BoundedMap<number, Quorum>, direction:
   return found;
 }
 
-/** Returns true if the entry is on the node's disk, or if that is unknown. */
-function mayHoldOnDisk(node: TrackedNode | undefined, { index, term }: Entry): boolean {
-  if (node === undefined) return true;
-  const { log } = node.disk;
-  if (log.lastIndex === undefined || index <= log.base.index) return true;
-  return index <= log.lastIndex && (log.termAt(index) ?? term) === term;
+/** Returns true if the entry is on the node's disk, and undefined if that is unknown. */
+function holdsOnDisk(node: TrackedNode | undefined, { index, term }: Entry): boolean | undefined {
+  const log = node?.disk.log;
+  if (log?.lastIndex === undefined) return undefined;
+  if (index <= log.base.index) return true;
+  if (index > log.lastIndex) return false;
+  const held = log.termAt(index);
+  return held === undefined ? undefined : held === term;
 }
 
 function checkOverlap(election: Quorum, commit: Quorum, earlier: EventRef): ViolationDetails | undefined {
@@ -163,13 +175,17 @@ export function isQuorum({ voters, outgoing }: Configuration, nodes: Pick<NodeDi
 
 /** Finds a quorum of the first configuration that shares no node with some quorum of the second. Tries every set of members. */
 export function findDisjointQuorum(first: Configuration, second: Configuration): readonly NodeId[] | undefined {
-  const members = [...new Set([...membersOf(first), ...membersOf(second)])];
+  const members = membersOfBoth(first, second);
   if (members.length > MAX_MEMBERS) return undefined;
   for (let bits = 0; bits < 2 ** members.length; bits += 1) {
     const some = new Set(members.filter((_, position) => (bits & (2 ** position)) !== 0));
     if (isQuorum(first, some) && isQuorum(second, new Set(members.filter((id) => !some.has(id))))) return [...some];
   }
   return undefined;
+}
+
+function membersOfBoth(first: Configuration, second: Configuration): readonly NodeId[] {
+  return [...new Set([...membersOf(first), ...membersOf(second)])];
 }
 
 function hasMajority(voters: readonly NodeId[], nodes: Pick<NodeDisks, 'has'>): boolean {

@@ -2,6 +2,7 @@ import type { NodeId } from '../../raft/types.ts';
 import type { AnyMessage } from '../../timeline/events/event.ts';
 import type { Checks, Invariant, TrackedNode } from './tracked-cluster.ts';
 import type { ViolationDetails } from './invariant-catalog.ts';
+import { Coverage } from './coverage.ts';
 
 /**
  * Figure 2: the state that a message promises is on disk before the message is sent, and a restart brings it back. A disk
@@ -9,14 +10,19 @@ import type { ViolationDetails } from './invariant-catalog.ts';
  */
 export class OnDiskFirst implements Invariant {
   readonly name = 'on-disk-first';
-  checkCount = 0;
+  readonly coverage = new Coverage();
 
   readonly checks: Checks = {
     'message-sent': ({ to, message }, at, cluster) => {
       const promise = promiseOf(at.event.actor, to, message);
       if (promise === undefined) return undefined;
-      this.checkCount += 1;
-      return checkPromise(cluster.node(at.event.actor), to, promise);
+      const node = cluster.node(at.event.actor);
+      const { term, log } = node.disk;
+      if (term === undefined) return void this.coverage.skip({ type: 'unknown-state' }, at.event.atUs);
+      const needsLog = term === promise.term && promise.matchIndex > 0;
+      if (needsLog && log.lastIndex === undefined) this.coverage.skip({ type: 'unknown-state' }, at.event.atUs);
+      else this.coverage.count();
+      return checkPromise(node, to, promise);
     },
     started: (event, at, cluster) => {
       const { id, disk } = cluster.node(at.event.actor);
@@ -95,11 +101,11 @@ function checkPromise(
 /** A node halts when its own state is impossible (two leaders in a term, a leader that contradicts a committed entry). */
 export class NoHalt implements Invariant {
   readonly name = 'no-halt';
-  checkCount = 0;
+  readonly coverage = new Coverage();
 
   readonly checks: Checks = {
     started: () => {
-      this.checkCount += 1;
+      this.coverage.count();
       return undefined;
     },
     halted: ({ reason }, { event: { actor } }) => ({ description: `${actor} halted: ${reason}`, nodes: [actor] }),

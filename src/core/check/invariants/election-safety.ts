@@ -1,17 +1,18 @@
 import type { NodeId } from '../../raft/types.ts';
 import { BoundedMap, type Checks, type Invariant, MAX_REMEMBERED, type TrackedNode } from './tracked-cluster.ts';
 import type { EventRef, ViolationDetails } from './invariant-catalog.ts';
+import { Coverage } from './coverage.ts';
 
 /** §5.2: at most one leader is elected in a term. */
 export class ElectionSafety implements Invariant {
   readonly name = 'election-safety';
-  checkCount = 0;
+  readonly coverage = new Coverage();
   /** The election of each term. */
   readonly #elections = new BoundedMap<number, EventRef>(MAX_REMEMBERED);
 
   readonly checks: Checks = {
     'became-leader': ({ term }, at) => {
-      this.checkCount += 1;
+      this.coverage.count();
       const { actor } = at.event;
       const earlier = this.#elections.get(term);
       this.#elections.set(term, at);
@@ -38,7 +39,7 @@ interface Vote {
  */
 export class OneVote implements Invariant {
   readonly name = 'one-vote';
-  checkCount = 0;
+  readonly coverage = new Coverage();
   /** By `node/disk/term`. */
   readonly #sent = new BoundedMap<string, Vote>(MAX_REMEMBERED);
   /** The last vote of each node since it started. */
@@ -71,7 +72,7 @@ export class OneVote implements Invariant {
 
   /** A node that lost its disk may vote again. That vote must not count, which other invariants check. */
   #checkSent(vote: Vote, diskId: string): ViolationDetails | undefined {
-    this.checkCount += 1;
+    this.coverage.count();
     const { actor } = vote.at.event;
     const key = `${actor}/${diskId}/${vote.term}`;
     const before = this.#sent.get(key);
@@ -98,7 +99,7 @@ function compareVotes(voter: NodeId, before: Vote, { term, candidate }: Vote): V
  */
 export class Monotonic implements Invariant {
   readonly name = 'monotonic';
-  checkCount = 0;
+  readonly coverage = new Coverage();
 
   readonly checks: Checks = {
     'term-advanced': ({ term }, at, cluster) => this.#checkTerm(cluster.node(at.event.actor), term, true),
@@ -106,14 +107,16 @@ export class Monotonic implements Invariant {
     'became-leader': ({ term }, at, cluster) => this.#checkTerm(cluster.node(at.event.actor), term, false),
     'became-follower': ({ term }, at, cluster) => this.#checkTerm(cluster.node(at.event.actor), term, false),
     'commit-advanced': ({ from, commitIndex }, at, cluster) => {
-      this.checkCount += 1;
-      const { id, commitIndex: before = from } = cluster.node(at.event.actor);
+      const { id, commitIndex: known } = cluster.node(at.event.actor);
+      if (known !== undefined) this.coverage.count();
+      const before = known ?? from;
       if (from === before && commitIndex > before) return undefined;
       return { description: `${id} changes its commitIndex from ${before} to ${commitIndex}.`, nodes: [id] };
     },
     applied: ({ entry: { index } }, at, cluster) => {
-      this.checkCount += 1;
-      const { id, lastApplied = index - 1, commitIndex = index } = cluster.node(at.event.actor);
+      const node = cluster.node(at.event.actor);
+      if ((node.lastApplied ?? node.commitIndex) !== undefined) this.coverage.count();
+      const { id, lastApplied = index - 1, commitIndex = index } = node;
       if (index === lastApplied + 1 && index <= commitIndex) return undefined;
       const fault =
         index > commitIndex ? `but its commitIndex is ${commitIndex}` : `but its lastApplied is ${lastApplied}`;
@@ -121,8 +124,9 @@ export class Monotonic implements Invariant {
     },
   };
 
-  #checkTerm({ id, term: before }: TrackedNode, term: number, isNewTerm: boolean): ViolationDetails | undefined {
-    this.checkCount += 1;
+  #checkTerm({ id, role, term: before }: TrackedNode, term: number, isNewTerm: boolean): ViolationDetails | undefined {
+    // Term 0 without a role is that of a node which no event has shown yet.
+    if (before > 0 || role !== undefined) this.coverage.count();
     if (term > before || (term === before && !isNewTerm)) return undefined;
     return { description: `${id} moves from term ${before} to term ${term}.`, nodes: [id] };
   }

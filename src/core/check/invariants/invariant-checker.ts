@@ -2,6 +2,7 @@ import type { EventBody, TimelineEvent } from '../../timeline/events/event.ts';
 import type { RunConfig } from '../../run/run.ts';
 import type { World } from '../../run/world.ts';
 import { ConfigurationSafety } from './configuration-safety.ts';
+import type { Coverage, Skip } from './coverage.ts';
 import { NoHalt, OnDiskFirst } from './durability.ts';
 import { ElectionSafety, Monotonic, OneVote } from './election-safety.ts';
 import { type FindEvent, type Invariant, TrackedCluster } from './tracked-cluster.ts';
@@ -41,7 +42,7 @@ interface Listener {
 
 /**
  * Checks all invariants over the events of a timeline, from workers, a simulator or a file. It remembers a bounded part of the
- * history, also of nodes that are gone, and does not judge what it has forgotten.
+ * history, also of nodes that are gone, and records a skip where it has forgotten what a comparison needs.
  */
 export class InvariantChecker {
   readonly #cluster: TrackedCluster;
@@ -96,7 +97,15 @@ export class InvariantChecker {
   }
 
   checkCount(name: InvariantName): number {
-    return this.#invariants.find((invariant) => invariant.name === name)?.checkCount ?? 0;
+    return this.#coverageOf(name)?.checkCount ?? 0;
+  }
+
+  skipsOf(name: InvariantName): readonly Skip[] {
+    return this.#coverageOf(name)?.skips ?? [];
+  }
+
+  #coverageOf(name: InvariantName): Coverage | undefined {
+    return this.#invariants.find((invariant) => invariant.name === name)?.coverage;
   }
 
   /** Counts an event without checking it. */

@@ -2,6 +2,7 @@ import type { NodeId } from '../../raft/types.ts';
 import { changeWorld } from '../../run/world.ts';
 import type { Checks, Invariant, TrackedCluster } from './tracked-cluster.ts';
 import type { EventRef, ViolationDetails } from './invariant-catalog.ts';
+import { beginPeriod, Coverage, type SkippedPeriod, type SkipReason } from './coverage.ts';
 
 /** Clocks are read in whole microseconds, so two readings of one moment may differ by this much. */
 const ROUNDING_US = 4;
@@ -16,14 +17,16 @@ interface Lease {
 /**
  * Thesis 6.4.1: while a leader holds a lease, no leader of a later term commits, and the leader answers lease reads no longer
  * than that. This holds only if clocks drift less than the run's config allows. While a clock drifts more, and until all
- * promises from that time have expired, nothing is checked.
+ * promises from that time have expired, no commit is checked.
  */
 export class LeaseExclusivity implements Invariant {
   readonly name = 'lease-exclusivity';
-  checkCount = 0;
+  readonly coverage = new Coverage();
   readonly #leases = new Map<NodeId, Lease>();
   /** Before this time clocks cannot be trusted. Undefined until the first lease or change of a clock. */
   #untrustedUntilUs: number | undefined;
+  /** The period of that distrust, until it is over. It becomes a skip with the first commit in it. */
+  #distrust: SkippedPeriod | undefined;
 
   readonly checks: Checks = {
     action: ({ action }, { event: { atUs } }, cluster) => {
@@ -31,8 +34,13 @@ export class LeaseExclusivity implements Invariant {
       // The event comes before the action takes effect.
       const world = changeWorld(cluster.world, action, atUs);
       const untilUs = untrustedUntilUs({ config: cluster.config, world }, atUs);
-      const wasUntrusted = this.#trustFrom(atUs, cluster) === Infinity || action.type === 'jump-clock';
-      if (wasUntrusted || untilUs === Infinity) this.#untrustedUntilUs = untilUs;
+      const wasDrifting = this.#trustFrom(atUs, cluster) === Infinity;
+      const drift = findDrift({ config: cluster.config, world });
+      const cause = drift ?? (action.type === 'jump-clock' ? { type: 'clock-jump' } : undefined);
+      if (wasDrifting || cause !== undefined) this.#untrustedUntilUs = untilUs;
+      if (wasDrifting || cause === undefined) return undefined;
+      this.#endDistrust(atUs);
+      this.#distrust = beginPeriod(cause, atUs);
       return undefined;
     },
     'lease-extended': ({ untilUs }, at, cluster) => {
@@ -65,15 +73,28 @@ export class LeaseExclusivity implements Invariant {
 
   /** The time from which clocks can be trusted. The first call decides what came before the first event. */
   #trustFrom(atUs: number, cluster: TrackedCluster): number {
-    this.#untrustedUntilUs ??= cluster.isPartial ? untrustedUntilUs(cluster, atUs) : 0;
+    if (this.#untrustedUntilUs === undefined && cluster.isPartial) {
+      this.#untrustedUntilUs = untrustedUntilUs(cluster, atUs);
+      this.#distrust = beginPeriod(findDrift(cluster) ?? { type: 'unknown-state' }, atUs);
+    }
+    this.#untrustedUntilUs ??= 0;
+    if (atUs >= this.#untrustedUntilUs) this.#endDistrust(this.#untrustedUntilUs);
     return this.#untrustedUntilUs;
+  }
+
+  #endDistrust(atUs: number): void {
+    if (this.#distrust !== undefined) this.#distrust.toUs = atUs;
+    this.#distrust = undefined;
   }
 
   /** Only leaders of later terms are checked: this leader's log already holds what an earlier leader commits late. */
   #checkCommit(at: EventRef, commitIndex: number, cluster: TrackedCluster): ViolationDetails | undefined {
-    this.checkCount += 1;
     const { actor, atUs } = at.event;
-    if (atUs < this.#trustFrom(atUs, cluster)) return undefined;
+    if (atUs < this.#trustFrom(atUs, cluster)) {
+      if (this.#distrust !== undefined) this.coverage.skipDuring(this.#distrust);
+      return undefined;
+    }
+    this.coverage.count();
     const { term } = cluster.node(actor);
     for (const [holder, lease] of this.#leases) {
       if (holder === actor || lease.term > term || lease.untilUs - ROUNDING_US <= atUs) continue;
@@ -90,12 +111,11 @@ export class LeaseExclusivity implements Invariant {
   }
 
   #checkRead(at: EventRef, cluster: TrackedCluster): ViolationDetails | undefined {
-    this.checkCount += 1;
     const { actor, atUs } = at.event;
     const lease = this.#leases.get(actor);
-    if (lease === undefined) {
-      return cluster.isPartial ? undefined : { description: `${actor} answers reads without a lease.`, nodes: [actor] };
-    }
+    if (lease === undefined && cluster.isPartial) return void this.coverage.skip({ type: 'unknown-state' }, atUs);
+    this.coverage.count();
+    if (lease === undefined) return { description: `${actor} answers reads without a lease.`, nodes: [actor] };
     if (lease.term === cluster.node(actor).term && atUs < lease.untilUs + ROUNDING_US) return undefined;
     return {
       description: `${actor} answers reads at ${inMs(atUs)}, but its lease of term ${lease.term} was valid until ${inMs(lease.untilUs)}.`,
@@ -105,10 +125,20 @@ export class LeaseExclusivity implements Invariant {
   }
 }
 
+/** The first clock that drifts more than leases allow. */
+function findDrift({ config, world }: Pick<TrackedCluster, 'config' | 'world'>): SkipReason | undefined {
+  const allowedPpm = config.leases?.driftPpm ?? 0;
+  for (const [node, { clock }] of Object.entries(world.machines)) {
+    const { driftPpm } = clock;
+    if (Math.abs(driftPpm) > allowedPpm) return { type: 'clock-drift', node, driftPpm, allowedPpm };
+  }
+  return undefined;
+}
+
 /** Until when clocks cannot be trusted, if one may have drifted too far before `atUs`. Infinity while one still does. */
 function untrustedUntilUs({ config, world }: Pick<TrackedCluster, 'config' | 'world'>, atUs: number): number {
   const { durationMs = 0, driftPpm = 0 } = config.leases ?? {};
-  if (Object.values(world.machines).some(({ clock }) => Math.abs(clock.driftPpm) > driftPpm)) return Infinity;
+  if (findDrift({ config, world }) !== undefined) return Infinity;
   // By then all leases and promises from before have expired on every clock that is within the limit.
   const drift = driftPpm / 1_000_000;
   return atUs + 2 * (world.longestLeaseMs ?? durationMs) * 1_000 * ((1 + drift) / (1 - drift));

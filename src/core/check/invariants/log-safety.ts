@@ -8,6 +8,7 @@ import {
   type TrackedNode,
 } from './tracked-cluster.ts';
 import type { EventRef, KeptEvent, ViolationDetails } from './invariant-catalog.ts';
+import { Coverage } from './coverage.ts';
 
 interface AppendedEntry {
   readonly entry: Entry;
@@ -25,7 +26,7 @@ interface AppendedEntry {
  */
 export class LogMatching implements Invariant {
   readonly name = 'log-matching';
-  checkCount = 0;
+  readonly coverage = new Coverage();
   /** By index: the first entry of each term, as a chain. */
   readonly #appended = new BoundedList<AppendedEntry>(MAX_REMEMBERED);
 
@@ -36,8 +37,9 @@ export class LogMatching implements Invariant {
       let prevTerm = log.termAt(last);
       const kept = cluster.keep(at);
       for (const entry of entries) {
-        this.checkCount += 1;
         const { index, term } = entry;
+        if (this.#appended.hasForgotten(index)) this.coverage.skip({ type: 'forgotten' }, at.event.atUs);
+        else this.coverage.count();
         if (index !== last + 1) {
           const description = `${id} appends entry ${index}, but its log ends at entry ${last}.`;
           return { description, nodes: [id], entries: [entry] };
@@ -78,7 +80,7 @@ export class LogMatching implements Invariant {
 /** §5.3: a leader never overwrites or deletes entries in its log. Compaction into a snapshot is no deletion (§7). */
 export class LeaderAppendOnly implements Invariant {
   readonly name = 'leader-append-only';
-  checkCount = 0;
+  readonly coverage = new Coverage();
   readonly #elections = new Map<NodeId, EventRef>();
 
   readonly checks: Checks = {
@@ -88,11 +90,12 @@ export class LeaderAppendOnly implements Invariant {
     },
     'entries-appended': ({ from }, at, cluster) => {
       const node = cluster.node(at.event.actor);
-      if (node.role === 'leader') this.checkCount += 1;
+      if (node.role === 'leader') this.coverage.count();
       return from === undefined ? undefined : this.#violationBy(node, `accepts entries from ${from}`);
     },
     'entries-truncated': ({ fromIndex, lastIndex, by }, at, cluster) =>
-      this.#violationBy(
+      this.#checkRemoval(
+        at,
         cluster.node(at.event.actor),
         `deletes its entries ${fromIndex} to ${lastIndex} because of a message from ${by}`,
         fromIndex,
@@ -100,8 +103,13 @@ export class LeaderAppendOnly implements Invariant {
     'snapshot-installed': ({ keepsLog, from }, at, cluster) =>
       keepsLog
         ? undefined
-        : this.#violationBy(cluster.node(at.event.actor), `replaces its log with a snapshot from ${from}`),
+        : this.#checkRemoval(at, cluster.node(at.event.actor), `replaces its log with a snapshot from ${from}`),
   };
+
+  #checkRemoval(at: EventRef, node: TrackedNode, action: string, index?: number): ViolationDetails | undefined {
+    if (node.role === undefined) return void this.coverage.skip({ type: 'unknown-state' }, at.event.atUs);
+    return this.#violationBy(node, action, index);
+  }
 
   #violationBy(node: TrackedNode, action: string, index?: number): ViolationDetails | undefined {
     if (node.role !== 'leader') return undefined;
@@ -121,21 +129,26 @@ export class LeaderAppendOnly implements Invariant {
  */
 export class LeaderCompleteness implements Invariant {
   readonly name = 'leader-completeness';
-  checkCount = 0;
+  readonly coverage = new Coverage();
 
   readonly checks: Checks = {
     'became-leader': (event, at, cluster) => {
       const { id, log } = cluster.node(at.event.actor);
-      this.checkCount += 1;
+      let isUnknown = false;
       // Compacted entries were committed and are in the leader's snapshot.
       for (let index = cluster.lastCommitted; index > log.base.index; index -= 1) {
         const committed = cluster.committed.get(index);
-        if (committed === undefined) return undefined;
+        if (committed === undefined) return void this.coverage.skip({ type: 'unknown-state' }, at.event.atUs);
         if (committed.inTerm >= event.term) continue;
         const term = log.termAt(index);
-        if (term === committed.entry.term) return undefined;
         const isPastEnd = log.lastIndex !== undefined && index > log.lastIndex;
-        if (!isPastEnd && term === undefined) continue;
+        if (!isPastEnd && term === undefined) {
+          isUnknown = true;
+          continue;
+        }
+        if (isUnknown) this.coverage.skip({ type: 'unknown-state' }, at.event.atUs);
+        else this.coverage.count();
+        if (term === committed.entry.term) return undefined;
         const own = log.entryAt(index);
         const found = own === undefined ? '' : `; it holds an entry of term ${own.term} there`;
         return {
@@ -145,6 +158,7 @@ export class LeaderCompleteness implements Invariant {
           entries: own === undefined ? [committed.entry] : [committed.entry, own],
         };
       }
+      if (isUnknown) this.coverage.skip({ type: 'unknown-state' }, at.event.atUs);
       return undefined;
     },
   };

@@ -1,6 +1,7 @@
 import type { NodeId } from '../../raft/types.ts';
-import type { EventBody, TimelineEvent } from '../../timeline/events/event.ts';
+import { type EventBody, type TimelineEvent, timeOf } from '../../timeline/events/event.ts';
 import type { RunConfig } from '../../run/run.ts';
+import { Coverage, type Skip } from './coverage.ts';
 import type { InvariantName, Violation } from './invariant-catalog.ts';
 import { InvariantChecker } from './invariant-checker.ts';
 
@@ -22,6 +23,8 @@ export class RealInvariantChecker {
   readonly #only: readonly InvariantName[];
   readonly #continues: boolean;
   readonly #progress = new Map<NodeId, Progress>();
+  /** Has a skip for the new starts of the check. */
+  readonly #restarts = new Coverage();
   #checker: InvariantChecker;
   #index: number;
 
@@ -51,6 +54,11 @@ export class RealInvariantChecker {
     return this.#checker.checkCount(name);
   }
 
+  /** A halt is compared with no earlier event, so a new start of the check skips none. */
+  skipsOf(name: InvariantName): readonly Skip[] {
+    return [...(name === 'no-halt' ? [] : this.#restarts.skips), ...this.#checker.skipsOf(name)];
+  }
+
   see(event: TimelineEvent): void {
     this.#recordProgress(event);
     if (realEventTypes.has(event.event.type)) this.#checker.see(event);
@@ -66,7 +74,8 @@ export class RealInvariantChecker {
    * Starts the check anew where one timeline spans two clusters. A page starts a new timeline when the cluster id changes, but stored
    * timelines of earlier releases go on. So do those of a watched etcd.
    */
-  #recordProgress({ actor, event }: TimelineEvent): void {
+  #recordProgress(timed: TimelineEvent): void {
+    const { actor, event } = timed;
     const known = this.#progress.get(actor) ?? { term: 0, applied: 0 };
     if (event.type === 'became-leader') this.#progress.set(actor, { ...known, term: event.term });
     else if (event.type === 'applied') this.#progress.set(actor, { ...known, applied: event.entry.index });
@@ -75,6 +84,7 @@ export class RealInvariantChecker {
       // A node that knows less than before has lost its disk: this is another cluster with the same name.
       const hasLostDisk = term < known.term || base.index + entries.length < known.applied;
       if (hasLostDisk && this.violation === undefined) {
+        this.#restarts.skip({ type: 'lost-state', node: actor }, timeOf(timed));
         this.#progress.clear();
         this.#checker = this.#createChecker();
       }

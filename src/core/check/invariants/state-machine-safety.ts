@@ -13,13 +13,14 @@ import {
   type TrackedCluster,
 } from './tracked-cluster.ts';
 import type { KeptEvent, ViolationDetails } from './invariant-catalog.ts';
+import { beginPeriod, Coverage, type SkippedPeriod } from './coverage.ts';
 
 type Applied = Pick<EventOf<'applied'>, 'entry' | 'isDuplicate' | 'change' | 'result'>;
 
 /** §5.4.3: no two nodes commit or apply different entries at one index, and an entry has the same effect on all nodes. */
 export class StateMachineSafety implements Invariant {
   readonly name = 'state-machine-safety';
-  checkCount = 0;
+  readonly coverage = new Coverage();
   /** By index: the first node that applied an entry there. */
   readonly #applied = new BoundedList<Applied & { readonly node: NodeId; readonly at: KeptEvent }>(MAX_REMEMBERED);
 
@@ -43,15 +44,16 @@ export class StateMachineSafety implements Invariant {
       return undefined;
     },
     applied: (applied, at, cluster) => {
-      if (applied.isUnsure === true) return undefined;
-      const { actor } = at.event;
+      const { actor, atUs } = at.event;
+      if (applied.isUnsure === true) return void this.coverage.skip({ type: 'unknown-state' }, atUs);
       const { entry, isDuplicate, change, result } = applied;
-      this.checkCount += 1;
       const committed = cluster.committed.get(entry.index);
+      const first = this.#applied.get(entry.index);
+      if (this.#applied.hasForgotten(entry.index)) this.coverage.skip({ type: 'forgotten' }, atUs);
+      else if ((committed ?? first) !== undefined) this.coverage.count();
       if (committed !== undefined && !isSameEntry(committed.entry, entry)) {
         return conflict({ entry, node: actor, verb: 'applies' }, { ...committed, verb: 'committed' }, committed.at);
       }
-      const first = this.#applied.get(entry.index);
       if (first === undefined) {
         this.#applied.set(entry.index, { entry, isDuplicate, change, result, node: actor, at: cluster.keep(at) });
         return undefined;
@@ -170,7 +172,7 @@ function applyTo(store: Map<string, string>, change: StoreChange): void {
  */
 export class SnapshotEqualsLog implements Invariant {
   readonly name = 'snapshot-equals-log';
-  checkCount = 0;
+  readonly coverage = new Coverage();
   #store: ReferenceStore | undefined;
 
   readonly checks: Checks = {
@@ -178,16 +180,28 @@ export class SnapshotEqualsLog implements Invariant {
       this.#storeOf(cluster).apply(entry.index, change);
       return undefined;
     },
-    'store-restored': ({ index, entries, omitted = 0 }, { event: { actor } }, cluster) => {
-      if (omitted > 0) return undefined;
-      this.checkCount += 1;
-      const difference = compareStore(this.#storeOf(cluster), index, entries, cluster.isPartial);
+    'store-restored': ({ index, entries, omitted = 0 }, { event: { actor, atUs } }, cluster) => {
+      if (omitted > 0) return void this.coverage.skip({ type: 'unlisted-keys' }, atUs);
+      const reference = this.#storeOf(cluster);
+      const expected = reference.at(index);
+      const isAhead = index > reference.lastIndex;
+      if (expected === undefined && (cluster.isPartial || !isAhead)) {
+        if (isAhead) reference.reset(index, entries);
+        return void this.coverage.skip({ type: cluster.isPartial ? 'unknown-state' : 'forgotten' }, atUs);
+      }
+      this.coverage.count();
+      const difference =
+        expected === undefined
+          ? `but no node has applied an entry after ${reference.lastIndex}`
+          : compareStore(entries, expected);
       if (difference === undefined) return undefined;
       return { description: `${actor} restores a snapshot up to entry ${index}, ${difference}.`, nodes: [actor] };
     },
-    'snapshot-taken': ({ index, term }, { event: { actor } }, cluster) => {
-      this.checkCount += 1;
-      const { lastApplied = index, log } = cluster.node(actor);
+    'snapshot-taken': ({ index, term }, { event: { actor, atUs } }, cluster) => {
+      const node = cluster.node(actor);
+      const { lastApplied = index, log } = node;
+      if ((node.lastApplied ?? log.termAt(index)) === undefined) this.coverage.skip({ type: 'unknown-state' }, atUs);
+      else this.coverage.count();
       const snapshot = `${actor} takes a snapshot up to entry ${index}`;
       if (index > lastApplied) {
         return { description: `${snapshot}, but has applied only entries up to ${lastApplied}.`, nodes: [actor] };
@@ -224,19 +238,7 @@ export class SnapshotEqualsLog implements Invariant {
 }
 
 /** The first difference between a restored store and the reference, if any. */
-function compareStore(
-  reference: ReferenceStore,
-  index: number,
-  entries: StoreEntries,
-  isPartial: boolean,
-): string | undefined {
-  const expected = reference.at(index);
-  if (expected === undefined) {
-    if (index <= reference.lastIndex) return undefined;
-    if (!isPartial) return `but no node has applied an entry after ${reference.lastIndex}`;
-    reference.reset(index, entries);
-    return undefined;
-  }
+function compareStore(entries: StoreEntries, expected: StoreEntries): string | undefined {
   for (let position = 0; position < Math.max(expected.length, entries.length); position += 1) {
     const [own, other] = [shown(entries[position]), shown(expected[position])];
     if (own !== other) return `which holds ${own} where applying the log gives ${other}`;
@@ -265,10 +267,14 @@ interface DoneCommand {
  */
 export class SessionExactlyOnce implements Invariant {
   readonly name = 'session-exactly-once';
-  checkCount = 0;
+  readonly coverage = new Coverage();
   /** The last commands of each client and session, by sequence number. */
   readonly #done = new BoundedMap<string, BoundedList<DoneCommand>>(MAX_SESSIONS);
   readonly #clients = new Set<string>();
+  /** The highest index of a checked command. */
+  #lastIndex = 0;
+  /** With more clients than the store remembers, it may forget one and apply its command again. */
+  #crowded: SkippedPeriod | undefined;
 
   readonly checks: Checks = {
     applied: ({ entry, isDuplicate, result, change }, at, cluster) => {
@@ -276,16 +282,23 @@ export class SessionExactlyOnce implements Invariant {
         return undefined;
       }
       const command = identifyCommand(entry.command);
-      // With more clients than the store remembers, it may forget one and apply its command again.
-      if (command === undefined || this.#clients.size > MAX_SESSIONS) return undefined;
-      this.checkCount += 1;
+      if (command === undefined) return undefined;
+      const { actor, atUs } = at.event;
       const { client, session, sequence } = command;
-      this.#clients.add(client);
+      const isCrowded = this.#clients.size > MAX_SESSIONS;
+      if (!isCrowded) this.#clients.add(client);
       if (change === undefined && isRead(entry.command)) return undefined;
+      if (isCrowded) {
+        this.#crowded ??= beginPeriod({ type: 'too-many-clients', limit: MAX_SESSIONS }, atUs);
+        return void this.coverage.skipDuring(this.#crowded);
+      }
       const key = `${client}/${session ?? ''}`;
       const commands = this.#done.get(key) ?? new BoundedList(MAX_COMMANDS);
       const done = commands.get(sequence);
-      const { actor } = at.event;
+      // A node that replays its log applies old commands at indexes that were checked before.
+      if (!commands.hasForgotten(sequence)) this.coverage.count();
+      else if (entry.index > this.#lastIndex) this.coverage.skip({ type: 'forgotten' }, atUs);
+      this.#lastIndex = Math.max(this.#lastIndex, entry.index);
       if (done === undefined) {
         commands.set(sequence, { entry, node: actor, at: cluster.keep(at) });
         this.#done.set(key, commands);

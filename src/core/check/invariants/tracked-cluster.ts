@@ -3,14 +3,15 @@ import type { Action } from '../../run/action.ts';
 import type { RunConfig } from '../../run/run.ts';
 import { changeWorld, initialWorld, isSameData, type World } from '../../run/world.ts';
 import type { EventRef, InvariantName, KeptEvent, ViolationDetails } from './invariant-catalog.ts';
+import type { Coverage } from './coverage.ts';
 import type { RaftEvent } from '../../raft/event.ts';
 import type { EventBody, NodeStateReport, TimelineEvent } from '../../timeline/events/event.ts';
 
 /** A property of Raft that holds at every moment of a run, checked over the events of its timeline. */
 export interface Invariant {
   readonly name: InvariantName;
-  /** How often it was checked: an invariant that was never checked proves nothing. */
-  readonly checkCount: number;
+  /** An invariant proves nothing about what it has not compared. */
+  readonly coverage: Coverage;
   readonly checks: Checks;
 }
 
@@ -391,6 +392,8 @@ export class BoundedList<Value> {
   #values: (Value | undefined)[] = [];
   /** The number of the first value. */
   #first = 0;
+  /** The values of lower numbers were dropped. */
+  #keptFrom = -Infinity;
 
   constructor(limit: number) {
     this.#limit = limit;
@@ -398,6 +401,11 @@ export class BoundedList<Value> {
 
   get(number: number): Value | undefined {
     return this.#values[number - this.#first];
+  }
+
+  /** Returns true if the number is so old that the list has dropped its value. */
+  hasForgotten(number: number): boolean {
+    return number < this.#keptFrom && this.get(number) === undefined;
   }
 
   set(number: number, value: Value): void {
@@ -413,6 +421,7 @@ export class BoundedList<Value> {
     if (extra <= this.#limit) return;
     this.#values = this.#values.slice(extra);
     this.#first += extra;
+    this.#keptFrom = this.#first;
   }
 }
 

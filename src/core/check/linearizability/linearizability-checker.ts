@@ -11,6 +11,7 @@ import {
   type Value,
 } from './compiled-history.ts';
 import { explain, type Explanation } from './explain.ts';
+import { canLeave, findMissedWrite, isAcknowledgedWrite } from './missed-write.ts';
 import { search, type SearchLimits } from './search.ts';
 
 /** The default limits per key: some seconds, and some hundred megabytes at most. */
@@ -102,6 +103,8 @@ export class LinearizabilityChecker {
   readonly #unknown = new Set<string>();
   /** The value of each key at the start of its remembered history. */
   readonly #initial = new Map<string, Value>();
+  /** The forgotten write that left that value, because a later read can still miss it. */
+  readonly #initialWrite = new Map<string, HistoryOperation | undefined>();
   #violatedKey: string | undefined;
   #configurations = 0;
 
@@ -141,6 +144,10 @@ export class LinearizabilityChecker {
     const point = type === 'linearizable' ? findQuiescentPoint(operations, this.history.endedCount(key)) : undefined;
     if (point === undefined) return;
     this.#initial.set(key, point.value);
+    const write = this.#withInitialWrite(key, operations.slice(0, point.count)).findLast(
+      (one) => isAcknowledgedWrite(one) && canLeave(one, point.value),
+    );
+    this.#initialWrite.set(key, write);
     this.history.forget(key, point.count);
   }
 
@@ -148,6 +155,18 @@ export class LinearizabilityChecker {
   explain(): Explanation | undefined {
     if (this.#violatedKey === undefined) return undefined;
     return explain(this.history.operationsOn(this.#violatedKey), this.#initial.get(this.#violatedKey));
+  }
+
+  /** The acknowledged write that the culprit of {@link explain} has missed, if it is a read. */
+  findMissedWrite(culprit: HistoryOperation): Operation | undefined {
+    const { key } = culprit;
+    const write = findMissedWrite(this.#withInitialWrite(key, this.history.operationsOn(key)), culprit);
+    return write && operationOf(write);
+  }
+
+  #withInitialWrite(key: string, operations: readonly HistoryOperation[]): readonly HistoryOperation[] {
+    const write = this.#initialWrite.get(key);
+    return write === undefined ? operations : [write, ...operations];
   }
 }
 
@@ -274,6 +293,18 @@ function callOf(operation: Operation): Call {
     case 'compare-and-set':
       return { type: 'compare-and-set', expected: operation.expected, value: operation.value };
   }
+}
+
+/** The reverse of {@link callOf}. All values of a timeline are strings. */
+function operationOf({ key, call }: HistoryOperation): Operation {
+  if (call.type === 'read' || call.type === 'delete') return { type: call.type === 'read' ? 'get' : 'delete', key };
+  const value = textOf(call.value) ?? '';
+  if (call.type === 'compare-and-set') return { type: call.type, key, expected: textOf(call.expected), value };
+  return { type: call.type === 'write' ? 'set' : 'append', key, value };
+}
+
+function textOf(value: Value): string | undefined {
+  return typeof value === 'string' ? value : undefined;
 }
 
 function outcomeOf(operation: Operation, outcome: RequestOutcome): Outcome {

@@ -4,6 +4,10 @@ import { STOPPED_PPM } from '../../run/world.ts';
 export function shownDrift(driftPpm: number): string {
   if (driftPpm === 0) return 'at normal speed';
   if (driftPpm === STOPPED_PPM) return 'at zero speed';
-  const size = Math.abs(driftPpm);
-  return `${size < 1_000 ? `${size} ppm` : `${size / 10_000} %`} ${driftPpm > 0 ? 'fast' : 'slow'}`;
+  return `${shownDriftSize(Math.abs(driftPpm))} ${driftPpm > 0 ? 'fast' : 'slow'}`;
+}
+
+/** `5 %`, `200 ppm`. */
+export function shownDriftSize(sizePpm: number): string {
+  return sizePpm < 1_000 ? `${sizePpm} ppm` : `${sizePpm / 10_000} %`;
 }

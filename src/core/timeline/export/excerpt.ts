@@ -33,10 +33,12 @@ export interface ExportFilter {
 
 /** The coverage of the checks of a timeline. Their violations are in its outline. */
 export interface Checked {
-  /** The number of invariants that were checked. */
+  /** The number of invariants that the events can test. */
   readonly invariants: number;
-  /** All invariants were checked, from the start of the run. */
+  /** These are all invariants, and the events begin with the run. */
   readonly areAll: boolean;
+  /** Each of them that skipped a comparison, with the start of its first skip. The description names it, and says when and why. */
+  readonly skipped: readonly { readonly fromUs: number; readonly description: string }[];
   /** The answers of the clients were checked, and are linearizable. */
   readonly isLinearizable: boolean;
 }

@@ -1,6 +1,6 @@
 import { listed, pluralize } from '../../../core/base/text.ts';
 import { describeRecordedFailure } from '../../../core/timeline/describe/recorded-failure.ts';
-import type { Excerpt } from '../../../core/timeline/export/excerpt.ts';
+import type { Checked, Excerpt } from '../../../core/timeline/export/excerpt.ts';
 import type { Chronicle } from './chronicle.ts';
 import { reportMoment } from '../names/report-names.ts';
 
@@ -11,23 +11,32 @@ export function tellChecks({ requests }: Chronicle, excerpt: Excerpt): string {
     provenance: { examFailure },
     checked,
     config,
+    toUs,
   } = excerpt;
   if (examFailure !== undefined) return describeRecordedFailure(examFailure);
+  const skips = (checked?.skipped ?? []).filter(({ fromUs }) => fromUs <= toUs).map(({ description }) => description);
   if (first !== undefined) {
     const others = new Set(later.map(({ property }) => property).filter((property) => property !== first.property));
     const rest =
       others.size === 0 ? '' : ` Later, ${listed([...others].map((property) => `“${property}”`))} failed too.`;
-    return `“${first.property}” failed at ${reportMoment(first.atUs)}: ${first.description}${rest}`;
+    return [`“${first.property}” failed at ${reportMoment(first.atUs)}: ${first.description}${rest}`, ...skips].join(
+      ' ',
+    );
   }
   if (checked === undefined || checked.invariants === 0) return 'No invariant was checked.';
-  const { invariants, areAll, isLinearizable } = checked;
-  const held = areAll
-    ? `All ${invariants} invariants held`
-    : `The ${pluralize(invariants, 'invariant')} that these events can test held`;
-  if (!isLinearizable) return `${held}.`;
+  if (skips.length === checked.invariants) return skips.join(' ');
+  const held = `${nameUnskipped(checked, skips.length)} held`;
+  if (!checked.isLinearizable) return [...skips, `${held}.`].join(' ');
   // The check skips stale reads, because they promise nothing.
   const hasStale = requests.some(
     ({ operation }) => operation.type === 'get' && (operation.mode ?? config.reads) === 'stale',
   );
-  return `${held}, and the clients’ answers are linearizable${hasStale ? ', apart from stale reads' : ''}.`;
+  const answers = `the clients’ answers are linearizable${hasStale ? ', apart from stale reads' : ''}`;
+  return [...skips, `${held}, and ${answers}.`].join(' ');
+}
+
+function nameUnskipped({ invariants, areAll }: Checked, skipped: number): string {
+  if (areAll && skipped === 0) return `All ${invariants} invariants`;
+  const named = pluralize(invariants - skipped, skipped === 0 ? 'invariant' : 'other invariant');
+  return `The ${named}${areAll ? '' : ' that these events can test'}`;
 }

@@ -6,11 +6,13 @@ import {
   Dices,
   type LucideIcon,
   ShieldCheck,
+  ShieldQuestionMark,
   Unlink,
   X,
 } from 'lucide-react';
 import { memo } from 'react';
-import { invariantCatalog } from '../../../core/check/invariants/invariant-catalog.ts';
+import { invariantCatalog, type InvariantName } from '../../../core/check/invariants/invariant-catalog.ts';
+import { tellSkips } from '../../../core/check/invariants/skip-words.ts';
 import type { RunChecker, RunReport } from '../../../core/check/run-checker.ts';
 import { useActions, usePlayground } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
@@ -51,6 +53,8 @@ export function ChecksPanel() {
 function Results({ run, hasViolation }: { readonly run: RunChecker; readonly hasViolation: boolean }) {
   const { report } = run;
   const { violation } = report;
+  const skipping = run.names.filter((name) => run.skipsOf(name).length > 0).map((name) => invariantCatalog[name].title);
+  const Shield = skipping.length === 0 ? ShieldCheck : ShieldQuestionMark;
   return (
     <>
       {run.examFailure !== undefined && <ExamEvidence failure={run.examFailure} />}
@@ -60,11 +64,13 @@ function Results({ run, hasViolation }: { readonly run: RunChecker; readonly has
       <div className="checks-summary">
         {!hasViolation && (
           <h3>
-            <ShieldCheck size={18} aria-hidden="true" />
-            <Translatable>No violation so far</Translatable>
+            <Shield size={18} aria-hidden="true" />
+            <Translatable>
+              {skipping.length === 0 ? 'No violation so far' : 'No violation found, but checks were skipped'}
+            </Translatable>
           </h3>
         )}
-        <CheckedRange run={run} />
+        <CheckedRange run={run} skipping={skipping} />
       </div>
       <ul className="invariant-list" aria-label="Invariants">
         {run.judgesClients && (
@@ -85,13 +91,8 @@ function Results({ run, hasViolation }: { readonly run: RunChecker; readonly has
               title={title}
               section={section}
               text={text}
-              result={
-                run.violations.some(({ invariant }) => invariant === name)
-                  ? 'violated'
-                  : checkCount === 0
-                    ? 'untested'
-                    : 'holds'
-              }
+              result={invariantResult(run, name)}
+              remark={tellSkips(run.skipsOf(name)) || undefined}
               count={checkCount === 0 ? '' : pluralize(checkCount, 'check')}
             />
           );
@@ -111,7 +112,7 @@ interface CheckRowProps {
   readonly title: string;
   readonly section: string;
   readonly text: string;
-  readonly result: 'holds' | 'untested' | 'violated' | 'unknown';
+  readonly result: 'holds' | 'untested' | 'incomplete' | 'violated' | 'unknown';
   /** How often it was put to the test, in words. One vote or command is checked on several nodes and at several moments. */
   readonly count: string;
   /** The part of the run that the check leaves out. */
@@ -121,6 +122,7 @@ interface CheckRowProps {
 const marks: Readonly<Record<CheckRowProps['result'], LucideIcon>> = {
   holds: Check,
   untested: CircleDashed,
+  incomplete: CircleQuestionMark,
   violated: X,
   unknown: CircleQuestionMark,
 };
@@ -149,22 +151,37 @@ const CheckRow = memo(function CheckRow({ title, section, text, result, count, r
   );
 });
 
-function clientResult({ verdict, ended, from }: RunReport): Pick<CheckRowProps, 'result' | 'count'> {
+function invariantResult(run: RunChecker, name: InvariantName): CheckRowProps['result'] {
+  if (run.violations.some(({ invariant }) => invariant === name)) return 'violated';
+  if (run.skipsOf(name).length > 0) return 'incomplete';
+  return run.checkCount(name) === 0 ? 'untested' : 'holds';
+}
+
+function clientResult({ verdict, ended, unwatched, from }: RunReport): Pick<CheckRowProps, 'result' | 'count'> {
   const requests = ended === 0 ? '' : pluralize(ended, 'request');
   if (verdict.type === 'not-linearizable') return { result: 'violated', count: requests };
   if (from > 0) return { result: 'unknown', count: 'the first requests were dropped' };
   if (verdict.type === 'unknown') return { result: 'unknown', count: `too many orders for "${verdict.key}"` };
+  if (unwatched > 0) return { result: 'incomplete', count: `${pluralize(unwatched, 'request')} left out` };
   return { result: ended === 0 ? 'untested' : 'holds', count: requests };
 }
 
+interface CheckedRangeProps {
+  readonly run: RunChecker;
+  /** The titles of the invariants that skipped a comparison. Their rows can be out of sight. */
+  readonly skipping: readonly string[];
+}
+
 /** Names the checked part of the run, which does not depend on the moment that the screen shows. */
-function CheckedRange({ run: { report, isBehind } }: { readonly run: RunChecker }) {
+function CheckedRange({ run: { report, isBehind }, skipping }: CheckedRangeProps) {
   const isRewound = usePlayground(({ cursor }) => cursor !== undefined);
   const sabotages = usePlayground(({ config }) => config.sabotages) ?? [];
   const start = report.from === 0 ? 'the whole run' : `from event ${countOf(report.from)}`;
+  const named = skipping.length === 1 ? `“${skipping[0]}”` : `${skipping.length} invariants`;
+  const exception = skipping.length === 0 ? '' : `, with gaps in ${named}`;
   return (
     <p className="note checked-range">
-      {`${isBehind ? 'Catching up:' : 'Checked'} ${start} up to ${secondsOf(report.atUs)} s.`}
+      {`${isBehind ? 'Catching up:' : 'Checked'} ${start} up to ${secondsOf(report.atUs)} s${exception}.`}
       {isRewound && <Translatable> The screen shows an earlier moment.</Translatable>}
       {sabotages.length > 0 && (
         <Translatable>{` Broken on purpose: ${sabotages.map((name) => ruleTitles[name]).join('; ')}.`}</Translatable>

@@ -2,6 +2,7 @@ import { Play, ShieldX } from 'lucide-react';
 import { timeOf } from '../../../core/timeline/events/event.ts';
 import type { ReactNode } from 'react';
 import { type EventRef, invariantCatalog, type Violation } from '../../../core/check/invariants/invariant-catalog.ts';
+import { withMissedWrite } from '../../../core/check/linearizability/missed-write-words.ts';
 import type { RunReport } from '../../../core/check/run-checker.ts';
 import { hasRun, isSimulated } from '../../../play/control/clock-status.ts';
 import type { RecordedFailure } from '../../../core/timeline/describe/recorded-failure.ts';
@@ -86,7 +87,7 @@ export function ExamEvidence({ failure }: { readonly failure: RecordedFailure })
 }
 
 /** The request whose answer no order explains, if there is one. */
-export function ClientEvidence({ report: { verdict, culprit } }: { readonly report: RunReport }) {
+export function ClientEvidence({ report: { verdict, culprit, missedWrite } }: { readonly report: RunReport }) {
   const timeline = usePlayground((playground) => playground.timeline);
   const isFile = usePlayground(({ clock }) => clock.file !== undefined);
   if (verdict.type !== 'not-linearizable') return null;
@@ -101,7 +102,7 @@ export function ClientEvidence({ report: { verdict, culprit } }: { readonly repo
       description={
         <>
           No order of the operations on <code>{verdict.key}</code> explains the answers that its clients got
-          {owner === undefined ? '.' : `: this request of ${owner} fits into none.`}
+          {withMissedWrite(owner === undefined ? '.' : `: this request of ${owner} fits into none.`, missedWrite)}
         </>
       }
       events={events}
