@@ -1,3 +1,4 @@
+import { quantile } from '../core/base/quantile.ts';
 import type { ClientReadMode } from '../core/kv/command.ts';
 import type { NodeId } from '../core/raft/types.ts';
 import { fitTiming } from '../core/run/fit-timing.ts';
@@ -7,11 +8,6 @@ import { type Run, RUN_VERSION, type RunConfig } from '../core/run/run.ts';
 import { Simulator } from '../core/sim/simulator.ts';
 import { leaderLimitUs, LeaderWatch } from './failover.ts';
 import { broadcastMs, configOf, type LabMachines, writeMs } from './machines.ts';
-
-/** Returns the value below which that share of the sorted values lies; undefined without values. */
-export function quantile(sorted: readonly number[], share: number): number | undefined {
-  return sorted[Math.min(sorted.length - 1, Math.floor(share * sorted.length))];
-}
 
 export interface LoadSettings extends LabMachines {
   /** Each client sends its next request when it has the answer to the last one, at most one a millisecond. */

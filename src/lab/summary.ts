@@ -1,7 +1,8 @@
 import type { LabCase, LabSample } from './lab-case.ts';
 import { electionSettings, leaderLimitUs } from './failover.ts';
 import { type ElectionRate, rateOf } from './needless-elections.ts';
-import { INTERVAL_MS, type LeaderWork, quantile } from './load.ts';
+import { quantile } from '../core/base/quantile.ts';
+import { INTERVAL_MS, type LeaderWork } from './load.ts';
 import { csvCellOf } from '../core/base/csv-cell.ts';
 import { listed } from '../core/base/text.ts';
 import { escapeTerminalCodes } from '../core/base/escape-controls.ts';

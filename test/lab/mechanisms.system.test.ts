@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { answerOf, measurementOf } from '../../src/lab/answers/answer.ts';
 import { type ExperimentName, experiments, playSample, runOfSample, settingsOf } from '../../src/lab/experiments.ts';
 import type { LabCase, LabSettings } from '../../src/lab/lab-case.ts';
-import { quantile } from '../../src/lab/load.ts';
+import { quantile } from '../../src/core/base/quantile.ts';
 import { summarize } from '../../src/lab/summary.ts';
 import { playRun } from '../../src/core/sim/simulator.ts';
 import type { TimelineEvent } from '../../src/core/timeline/events/event.ts';

@@ -1,5 +1,5 @@
 import { countOf, listed, pluralize } from '../../core/base/text.ts';
-import { quantile } from '../load.ts';
+import { quantile } from '../../core/base/quantile.ts';
 import { type FailoverRow, formatFigure, type Measurement } from './measurement.ts';
 
 const medianOf = ({ tookMs }: FailoverRow): number => quantile(tookMs, 0.5) ?? Infinity;

@@ -1,7 +1,7 @@
 import type { NodeId } from '../../core/raft/types.ts';
 import { nodesIn } from '../../core/regions/regions.ts';
 import { microseconds } from '../../core/run/links.ts';
-import { quantile } from '../load.ts';
+import { quantile } from '../../core/base/quantile.ts';
 import type { PlacedConfig } from './placement.ts';
 import { ProbedCluster } from './probed-cluster.ts';
 

@@ -3,15 +3,15 @@ import type { NodeId } from '../../core/raft/types.ts';
 import { configForRegions } from '../../core/run/region-presets.ts';
 import { nodesIn } from '../../core/regions/regions.ts';
 import type { RunConfig } from '../../core/run/run.ts';
-import { quantile } from '../load.ts';
+import { MIN_P99_VALUES, quantile } from '../../core/base/quantile.ts';
 import { findNearestNode, type PlacedConfig } from './placement.ts';
 import { type Answer, ProbedCluster, probeWrite } from './probed-cluster.ts';
 
 export const requestKinds = ['write', ...READ_MODES, 'write-peer-down'] as const;
 export type RequestKind = (typeof requestKinds)[number];
 
-/** The requests behind each figure. Fewer have no 99th percentile. */
-export const REQUESTS = 100;
+/** The requests behind each figure. */
+export const REQUESTS = MIN_P99_VALUES;
 
 /** Requests that do not delay each other overlap, so that the simulator plays fewer heartbeats. */
 const MAX_OVERLAP = 8;
