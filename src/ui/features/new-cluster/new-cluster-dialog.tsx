@@ -18,7 +18,8 @@ import { RegionsFields } from '../../views/regions/regions-fields.tsx';
 import { leasesFrom, TimingFields, timingFrom } from '../../views/actions/timing-fields.tsx';
 import { NumberField, numbersOf } from '../../widgets/number-field.tsx';
 import { type Preset, PresetChoice, presets } from './preset-choice.tsx';
-import { leaseSwitch, type Switch, switchesOf, SwitchList } from './switch-list.tsx';
+import { leaseSwitch, sizeLimits, type Switch, switchesOf } from '../../../core/run/named-settings.ts';
+import { SwitchList } from './switch-list.tsx';
 import './new-cluster.css';
 
 /** Replaces the cluster with a new one of a chosen size, seed and configuration. */
@@ -49,13 +50,6 @@ function RequestedDialog({ request }: { readonly request: FormRequest }) {
   );
 }
 
-const limits = [
-  ['maxInflightBytes', 'In flight to one follower'],
-  ['maxBytesPerAppend', 'In one append'],
-  ['maxUncommittedBytes', 'Uncommitted on the leader'],
-  ['quotaBytes', 'In the store'],
-] as const;
-
 /** The initial values of the fields that depend on distance. */
 type Defaults = Pick<RunConfig, 'electionTimeoutMs' | 'heartbeatMs' | 'client' | 'leases' | 'regions'>;
 
@@ -83,7 +77,7 @@ function readNumbers(valueOf: (name: string) => number | undefined, defaults: De
   return {
     ...timingFrom(valueOf, defaults),
     client: { ...client, attemptTimeoutMs: valueOf('attemptTimeoutMs') ?? client.attemptTimeoutMs },
-    ...Object.fromEntries(limits.flatMap(([name]) => (valueOf(name) === undefined ? [] : [[name, valueOf(name)]]))),
+    ...Object.fromEntries(sizeLimits.flatMap(([name]) => (valueOf(name) === undefined ? [] : [[name, valueOf(name)]]))),
   };
 }
 
@@ -130,7 +124,7 @@ function NewClusterForm({ request, close }: { readonly request: FormRequest; rea
   // Each choice of a preset fills in the number fields anew.
   const [presetChoices, setPresetChoices] = useState(0);
   const [numbers, setNumbers] = useState(() => {
-    const present = new Map<string, number | undefined>(limits.map(([name]) => [name, config[name]]));
+    const present = new Map<string, number | undefined>(sizeLimits.map(([name]) => [name, config[name]]));
     return readNumbers((name) => present.get(name), defaults);
   });
   const draft = draftConfig(defaults, switches);
@@ -251,10 +245,10 @@ function NewClusterForm({ request, close }: { readonly request: FormRequest; rea
 
 function SizeLimits({ config }: { readonly config: RunConfig }) {
   return (
-    <details className="fold" open={limits.some(([name]) => config[name] !== undefined)}>
+    <details className="fold" open={sizeLimits.some(([name]) => config[name] !== undefined)}>
       <summary>Size limits (bytes)</summary>
       <div className="fields">
-        {limits.map(([name, label]) => (
+        {sizeLimits.map(([name, label]) => (
           <NumberField
             key={name}
             name={name}

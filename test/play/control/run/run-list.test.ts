@@ -54,7 +54,7 @@ describe('The list of saved runs', () => {
       'Kill n1, revive n1 and more',
       'Kill n1, revive n1 and more (pause n3)',
       'Kill n1, revive n1 and more (pause n2 at 0.002 s)',
-      'Kill n1, revive n1 and more (preVote on)',
+      'Kill n1, revive n1 and more (Pre-vote on)',
     ]);
   });
 

@@ -3,7 +3,7 @@ import { afterEach, expect, test } from 'vitest';
 import { configForRegions } from '../../../../src/core/run/region-presets.ts';
 import { defaultRunConfig, newClusterConfig, type RunConfig } from '../../../../src/core/run/run.ts';
 import { NewClusterDialog } from '../../../../src/ui/features/new-cluster/new-cluster-dialog.tsx';
-import { switchesOf } from '../../../../src/ui/features/new-cluster/switch-list.tsx';
+import { switchesOf } from '../../../../src/core/run/named-settings.ts';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
 import { act } from '../../act.ts';
 
