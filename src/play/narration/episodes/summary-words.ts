@@ -3,9 +3,10 @@ import type { Chronicle } from './chronicle.ts';
 import { listNodes } from '../names/report-names.ts';
 import { tellOutages } from './outage-summary.ts';
 import { tellContact } from './stop-words.ts';
-import { type WriteFates } from './write-fates.ts';
+import type { WriteFates } from './write-fates.ts';
 import { tellChecks } from './checks-summary.ts';
 import { tellFaults, tellLoss } from './fault-summary.ts';
+import { tellLatency } from './latency-summary.ts';
 import { type Titles, titlesOf } from './summary-title.ts';
 import { tellWrites } from './write-summary.ts';
 
@@ -15,7 +16,7 @@ export interface Summary extends Titles {
 }
 
 export interface SummaryFact {
-  readonly subject: 'Devices' | 'Faults' | 'Contact' | 'Outages' | 'Writes' | 'Checks';
+  readonly subject: 'Devices' | 'Faults' | 'Contact' | 'Outages' | 'Writes' | 'Latency' | 'Checks';
   readonly text: string;
   /** It tells of a broken promise of Raft. */
   readonly isBroken: boolean;
@@ -28,6 +29,7 @@ export function summarize(chronicle: Chronicle, fates: WriteFates, excerpt: Exce
     (id) => excerpt.provenance.deviceNames?.[id] !== undefined,
   );
   const contact = tellContact(chronicle, excerpt);
+  const latency = tellLatency(chronicle, excerpt);
   return {
     ...titlesOf(chronicle, fates, excerpt, isBroken),
     facts: [
@@ -38,6 +40,7 @@ export function summarize(chronicle: Chronicle, fates: WriteFates, excerpt: Exce
       ...(contact === undefined ? [] : [{ subject: 'Contact', text: contact, isBroken: false } as const]),
       { subject: 'Outages', text: tellOutages(chronicle, excerpt), isBroken: false },
       { subject: 'Writes', text: tellWrites(fates, chronicle, excerpt), isBroken: fates.lost.length > 0 },
+      ...(latency === undefined ? [] : [{ subject: 'Latency', text: latency, isBroken: false } as const]),
       { subject: 'Checks', text: tellChecks(chronicle, excerpt), isBroken },
     ],
   };
