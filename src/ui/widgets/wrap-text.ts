@@ -1,3 +1,4 @@
+import { cutAfter } from '../../core/base/text.ts';
 import { measureText } from './svg-context.ts';
 
 /** SVG breaks no lines. */
@@ -9,4 +10,18 @@ export function wrapText(text: string, font: string, width: number): readonly st
     lines.push(fits ? `${lines.pop()} ${word}` : word);
   }
   return lines;
+}
+
+/** Breaks a text into at most so many lines, and cuts each that is still too wide. An empty text has no line. */
+export function fitText(text: string, font: string, width: number, maxLines: number): readonly string[] {
+  if (text === '') return [];
+  const lines = [...wrapText(text, font, width)];
+  const rest = lines.splice(maxLines - 1).join(' ');
+  return (rest === '' ? lines : [...lines, rest]).map((line) => {
+    let cut = line;
+    for (let most = line.length - 1; most > 0 && measureText(cut, font).width > width; most -= 1) {
+      cut = cutAfter(line, most);
+    }
+    return cut;
+  });
 }

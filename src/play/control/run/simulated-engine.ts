@@ -5,6 +5,7 @@ import type { World } from '../../../core/run/world.ts';
 import { type Engine, type Progress, yieldToEventLoop } from './engine.ts';
 import { defaultRunConfig, type Run, type RunConfig } from '../../../core/run/run.ts';
 import { MAX_EVENTS, type Timeline } from '../../../core/timeline/timeline.ts';
+import type { View } from '../../../core/timeline/view/view.ts';
 import { createTimeline } from '../create-timeline.ts';
 import type { ClusterControl } from '../cluster-control.ts';
 import { type FrameSource, noFrames } from './clock.ts';
@@ -86,6 +87,13 @@ class Stop extends Error {}
 /** Half of what a timeline keeps, so that the part before the moment stays visible, too. */
 const MAX_EVENTS_AFTER = MAX_EVENTS / 2;
 
+interface PlayOptions {
+  readonly signal: AbortSignal;
+  readonly onProgress: (share: number) => void;
+  /** Gets all events, also those that the timeline will drop, with the view before them. */
+  readonly onEvents?: (events: readonly TimelineEvent[], before: View) => void;
+}
+
 /**
  * Plays a run in a simulator, without blocking the page. Of a long run the timeline has the events around `aroundUs`, and ends
  * early, at `untilUs`. Resolves to undefined if the signal is aborted.
@@ -93,7 +101,7 @@ const MAX_EVENTS_AFTER = MAX_EVENTS / 2;
 export async function playRunAround(
   run: Run,
   aroundUs: number,
-  { signal, onProgress }: { readonly signal: AbortSignal; readonly onProgress: (share: number) => void },
+  { signal, onProgress, onEvents }: PlayOptions,
 ): Promise<{ readonly timeline: Timeline; readonly untilUs: number } | undefined> {
   const timeline = createTimeline(run.config);
   let eventsAfter = 0;
@@ -102,6 +110,7 @@ export async function playRunAround(
       new Simulator({ seed: run.seed, config: run.config, recordsTurns: true }),
       run,
       (events) => {
+        onEvents?.(events, timeline.view);
         timeline.append(events);
         if (timeline.view.atUs > aroundUs) eventsAfter += events.length;
         if (eventsAfter > MAX_EVENTS_AFTER) throw new Stop();

@@ -7,13 +7,13 @@ import { secondsOf } from '../../../core/base/text.ts';
 export const runNames = ['First run', 'Second run'] as const;
 
 /** The state of each node in both runs. Rows that differ are marked. */
-export function NodeTable({ views }: { readonly views: readonly View[] }) {
+export function NodeTable({ atUs, views }: { readonly atUs: number; readonly views: readonly View[] }) {
   const nodes = [...new Set(views.flatMap(({ world }) => world.nodes))];
   return (
     <table className="compare-wide compare-nodes">
       <thead>
         <tr>
-          <th scope="col">Node</th>
+          <th scope="col">{`At ${secondsOf(atUs)}\u00A0s`}</th>
           {runNames.map((name) => (
             <th key={name} scope="col">
               {name}

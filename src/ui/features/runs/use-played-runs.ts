@@ -1,71 +1,48 @@
-import { useEffect, useState } from 'react';
-import { type ListedRun, requireRun } from '../../../play/control/run/run-list.ts';
-import { playRunAround } from '../../../play/control/run/simulated-engine.ts';
-import { describeDifference, firstDifference } from '../../../core/timeline/branches/branch.ts';
-import { commonPart } from '../../../core/run/common-part.ts';
-import { describeDifferentSettings } from '../../../core/timeline/describe/describe-settings.ts';
-import type { Run } from '../../../core/run/run.ts';
-import type { Timeline } from '../../../core/timeline/timeline.ts';
-import { listed } from '../../../core/base/text.ts';
+import { useEffect, useMemo, useState } from 'react';
 import { errorMessage } from '../../../core/base/errors.ts';
+import { type ListedRun, requireRun } from '../../../play/control/run/run-list.ts';
+import { type Comparison, hasMoment, mapPair, playComparison, type Playing, playPart } from './play-compared.ts';
 
-export interface Played {
-  readonly timelines: readonly [Timeline, Timeline];
-  /** The moment around which long runs were played; undefined: their first difference. */
-  readonly partUs: number | undefined;
-  /** Both timelines are complete up to this moment. */
-  readonly endUs: number;
-  readonly difference: { readonly atUs: number; readonly text: string };
+interface Played<Result> {
+  /** Undefined while the runs are played. */
+  readonly result: Result | undefined;
+  readonly share: number;
+  readonly problem: string | undefined;
 }
 
-/** Plays both runs in simulators. The shorter one goes on, so that they can be compared up to the same moment. */
-export function usePlayedRuns(one: ListedRun, other: ListedRun, partUs: number | undefined) {
-  const [played, setPlayed] = useState<Played>();
-  const [share, setShare] = useState(0);
+export function useComparison(one: ListedRun, other: ListedRun): Played<Comparison> {
+  const play = useMemo(
+    () => async (playing: Playing) => playComparison([requireRun(one), requireRun(other)], playing),
+    [one, other],
+  );
+  return usePlaying(play);
+}
+
+/** The events of both runs around a moment. Runs that are too long to hold all their events are played again for it. */
+export function usePart({ runs, endUs, parts }: Comparison, atUs: number): Played<Comparison['parts'][number]> {
+  const [wantedUs, setWantedUs] = useState<number>();
+  const play = useMemo(() => {
+    const extended = mapPair(runs, ({ run }) => ({ ...run, untilUs: endUs }));
+    return wantedUs === undefined ? undefined : (playing: Playing) => playPart(extended, wantedUs, playing);
+  }, [runs, endUs, wantedUs]);
+  const played = usePlaying(play);
+  const result = [...parts, played.result].find((part) => part !== undefined && hasMoment(part, atUs));
+  if (result === undefined && wantedUs !== atUs) setWantedUs(atUs);
+  return { ...played, result };
+}
+
+/** Keeps the last result until `play` has a new one. */
+function usePlaying<Result>(play: ((playing: Playing) => Promise<Result | undefined>) | undefined): Played<Result> {
+  const [result, setResult] = useState<Result>();
+  const [share, onProgress] = useState(0);
   const [problem, setProblem] = useState<string>();
   useEffect(() => {
     const stop = new AbortController();
-    const { signal } = stop;
-    const play = async (): Promise<void> => {
-      const saved = [requireRun(one), requireRun(other)] as const;
-      const untilUs = Math.max(saved[0].untilUs, saved[1].untilUs);
-      const runs = [
-        { ...saved[0], untilUs },
-        { ...saved[1], untilUs },
-      ] as const;
-      // Until then the runs are the same, so the events around that moment are enough.
-      const sameUntilUs = commonPart(...runs)?.untilUs ?? 0;
-      const playOne = (run: Run, done: number) =>
-        playRunAround(run, partUs ?? sameUntilUs, { signal, onProgress: (part) => setShare(done + part / 2) });
-      const first = await playOne(runs[0], 0);
-      const second = await playOne(runs[1], 0.5);
-      if (first === undefined || second === undefined) return;
-      const timelines = [first.timeline, second.timeline] as const;
-      setPlayed((before) => ({
-        timelines,
-        partUs,
-        endUs: Math.min(first.untilUs, second.untilUs),
-        difference: before?.difference ?? {
-          atUs: sameUntilUs,
-          text: compareSettings(...runs) ?? compareEvents(...timelines, sameUntilUs),
-        },
-      }));
-    };
-    play().catch((error: unknown) => setProblem(errorMessage(error)));
+    play?.({ signal: stop.signal, onProgress }).then(
+      (next) => setResult((before) => next ?? before),
+      (error: unknown) => setProblem(errorMessage(error)),
+    );
     return () => stop.abort();
-  }, [one, other, partUs]);
-  return { played, share, problem };
-}
-
-function compareEvents(first: Timeline, second: Timeline, sameUntilUs: number): string {
-  const from = Math.max(first.first, second.first, first.indexAt(sameUntilUs - 1) + 1);
-  return describeDifference(first, second, firstDifference(first, second, from, Math.max(first.length, second.length)));
-}
-
-/** Names the settings with which only one of the runs starts; undefined if there are none. */
-function compareSettings(first: Run, second: Run): string | undefined {
-  const settings = describeDifferentSettings(first, second);
-  if (settings.length === 0) return undefined;
-  const [ones, others] = [listed(settings.map(([one]) => one)), listed(settings.map(([, other]) => other))];
-  return `They differ from the start. The first run has ${ones}; the second has ${others}.`;
+  }, [play]);
+  return { result, share, problem };
 }

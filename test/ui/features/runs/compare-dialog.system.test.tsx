@@ -3,10 +3,16 @@ import { afterEach, expect, test, vi } from 'vitest';
 import { defaultLoad } from '../../../../src/core/run/load.ts';
 import { defaultRunConfig, type Run, RUN_VERSION } from '../../../../src/core/run/run.ts';
 import { CompareDialog } from '../../../../src/ui/features/runs/compare-dialog.tsx';
+import { MAX_EVENTS } from '../../../../src/core/timeline/timeline.ts';
+import type { TimeWindowStore } from '../../../../src/ui/views/diagram/time-window.ts';
+import { reportOn } from '../../../support/reported.ts';
 import { act } from '../../act.ts';
 import { drawScreen, type TestScreen } from '../../screen.tsx';
 
-vi.mock('../../../../src/ui/views/diagram/diagram.tsx', () => ({ Diagram: () => null }));
+const shown = vi.hoisted((): { timeWindow?: TimeWindowStore } => ({}));
+vi.mock('../../../../src/ui/views/diagram/diagram.tsx', () => ({
+  Diagram: ({ timeWindow }: { readonly timeWindow: TimeWindowStore }) => void Object.assign(shown, { timeWindow }),
+}));
 
 let screen: TestScreen;
 afterEach(() => screen.dispose());
@@ -42,60 +48,89 @@ test('a comparison names the settings that differ', async () => {
   expect(
     await compare({ config: { ...nine, electionTimeoutMs: { min: 200, max: 400 }, preVote: true } }, {}),
   ).toContain(
-    'The first run has 9 nodes, election timeout 200 to 400 ms and preVote on; the second has 5 nodes, election timeout 150 to 300 ms and preVote not set.',
+    'The first run has 9 nodes, election timeout 200 to 400 ms and Pre-vote on; the second has 5 nodes, election timeout 150 to 300 ms and Pre-vote off.',
   );
 });
 
-test('a comparison of long runs says which part it covers, and goes on to their end', async () => {
-  const actions: Run['actions'] = [{ atUs: 0, action: { type: 'set-load', load: defaultLoad } }];
-  const failure: Run['actions'] = ['n1', 'n2', 'n3', 'n4', 'n5'].map((node) => ({
-    atUs: 6_900_000,
-    action: { type: 'kill', node },
-  }));
-  expect(await compare({ config: nine, actions }, { actions: failure, untilUs: 7_000_000 })).toMatch(
-    /At [3-6]\.\d+ s, /,
+const readRows = (): Record<string, readonly unknown[]> =>
+  Object.fromEntries(
+    [...document.querySelectorAll('table[aria-label=Figures] tbody tr')].map((row) => {
+      const [title = '', ...cells] = [...row.children].map(({ textContent }) => textContent);
+      return [title, [...cells, row.hasAttribute('data-different')]] as const;
+    }),
   );
-  expect(document.body.textContent).toMatch(/This part covers 0\.000 to [3-6]\.\d+ s of 7\.000 s/);
-  await screen.click(button('Show the next part'));
-  expect(await summary()).toMatch(/9 nodes.*At 7\.000 s, .* no node leads in the second/);
-  expect(button('Show the next part')).toBeNull();
-}, 120_000);
+const readNodes = (): Promise<string> =>
+  screen.until(() => document.querySelector('table:not([aria-label])')?.textContent);
+const pressOnSlider = (key: string): Promise<unknown> =>
+  act(async () =>
+    document.querySelector('[role=slider]')?.dispatchEvent(new KeyboardEvent('keydown', { key, bubbles: true })),
+  );
+const write = (atUs: number, key: string, value: string): Run['actions'][number] => ({
+  atUs,
+  action: { type: 'request', client: 'c1', requestId: `${key} ${atUs}`, operation: { type: 'set', key, value } },
+});
+const powerFailure = (atUs: number): Run['actions'][number] => ({
+  atUs,
+  action: { type: 'power-failure', nodes: ['n1', 'n2', 'n3', 'n4', 'n5'], clients: false },
+});
 
-test('a comparison that lacks the start of its runs says so, and Earlier leads to the part before', async () => {
+test('a comparison opens on the whole of both runs', async () => {
+  await compare({ untilUs: 5_000_000 }, { actions: [powerFailure(3_000_000)], untilUs: 4_000_000 });
+  expect(shown.timeWindow?.getState().fromUs).toBe(0);
+  expect(shown.timeWindow?.getState().toUs).toBeCloseTo(5_050_000, -5);
+});
+
+test('the figures of runs beyond a timeline cover all of them, and the clock reaches each moment', async () => {
   const load = { atUs: 0, action: { type: 'set-load', load: defaultLoad } } as const;
-  const kill = { atUs: 14_000_000, action: { type: 'kill', node: 'n1' } } as const;
+  const kills = ['n1', 'n2', 'n3', 'n4', 'n5'].map((node) => ({
+    atUs: 13_900_000,
+    action: { type: 'kill', node } as const,
+  }));
   const long = { config: nine, untilUs: 14_100_000 };
-  await compare({ ...long, actions: [load] }, { ...long, actions: [load, kill] });
-  const readPart = (): readonly number[] =>
-    /This part covers (\S+) to (\S+) s of 14\.100 s/.exec(document.body.textContent)?.slice(1).map(Number) ?? [];
-  const [startS = 0, endS] = readPart();
-  expect([startS > 0, endS]).toEqual([true, 14.1]);
-  expect(document.body.textContent).toContain(`Requests, ${startS.toFixed(3)} to 14.100 s`);
-  const slider = document.querySelector('[role=slider]');
-  await act(async () => slider?.dispatchEvent(new KeyboardEvent('keydown', { key: 'Home', bubbles: true })));
-  await screen.click(document.querySelector('[aria-label=Earlier]'));
-  await summary();
-  expect(readPart()[0]).toBeLessThan(startS);
+  expect(await compare({ ...long, actions: [load] }, { ...long, actions: [load, ...kills] })).toMatch(
+    /^From 13\.900 s on they differ: only the second run has the action “kill n1”\. At 14\.100 s, /,
+  );
+  expect(document.querySelector('table[aria-label=Figures] th')?.textContent).toBe('0 to 14.100\u00A0s');
+  const { report, timeline } = reportOn({ ...idle, ...long, actions: [load] });
+  expect(timeline.length).toBeGreaterThan(MAX_EVENTS);
+  expect(report.facts.find(({ subject }) => subject === 'Latency')?.text).toContain(
+    String(readRows()['Writes']?.[0]).replace('answered', 'writes were answered'),
+  );
+  await pressOnSlider('Home');
+  expect(await readNodes()).toMatch(/^At 0\.000\ss.*n9follower, term 0, log up to 0/);
   await screen.click(button('First difference'));
-  await summary();
-  expect(document.querySelector('.compare-clock output')?.textContent).toBe('14.000 s');
-}, 120_000);
+  expect(await readNodes()).toMatch(/^At 13\.900\ss.*down/);
+}, 240_000);
 
-test('a comparison shows the latency and the failed requests of both runs, and marks the rows that differ', async () => {
-  const operation = { type: 'set', key: 'x', value: '1' } as const;
-  const write = { atUs: 1_000_000, action: { type: 'request', client: 'c1', requestId: 'r', operation } } as const;
-  const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
-  const failure = { atUs: 900_000, action: { type: 'power-failure', nodes, clients: false } } as const;
-  await compare({ actions: [write], untilUs: 9_000_000 }, { actions: [failure, write], untilUs: 9_000_000 });
-  const rows = [...document.querySelectorAll('table[aria-label=Requests] tbody tr')].map((row) => [
-    ...[...row.children].map(({ textContent }) => textContent),
-    row.hasAttribute('data-different'),
-  ]);
-  expect(rows).toEqual([
-    ['Writes', expect.stringMatching(/^1 answered: p50 (.+ ms), too few for a p99, slowest \1$/), '0', true],
-    ['Reads', '0', '0', false],
-    ['Failed', '0', '1', true],
-    ['Outcome unknown', '0', '0', false],
-    ['Still waiting', '0', '0', false],
-  ]);
+test('a comparison shows the outages, the stalls and the requests of both runs, and marks the rows that differ', async () => {
+  const request = write(1_000_000, 'x', '1');
+  await compare(
+    { actions: [request], untilUs: 9_000_000 },
+    { actions: [powerFailure(900_000), request], untilUs: 9_000_000 },
+  );
+  expect(readRows()).toMatchObject({
+    Outages: ['None', '8.10 s in total: 1 outage', true],
+    Stalls: ['None', expect.stringMatching(/^4\.\d+ s in total: 1 stall$/), true],
+    Writes: [expect.stringMatching(/^1 answered: p50 (.+ ms), too few for a p99, slowest \1$/), '0 answered', true],
+    Failed: ['0', '1', true],
+  });
+});
+
+test('a comparison names the keys whose final values differ', async () => {
+  const both = write(500_000, 'same', '1');
+  await compare(
+    { actions: [both, write(600_000, 'x', 'old')] },
+    { actions: [both, write(600_000, 'x', 'other'), write(700_000, 'y', '<b>')] },
+  );
+  expect(readRows()['Final values']).toEqual(['2 keys differ: x=old, no y', '2 keys differ: x=other, y="<b>"', true]);
+});
+
+test('a comparison claims no missing key while the nodes of a run have not applied their logs again', async () => {
+  const request = write(500_000, 'x', '1');
+  const revivals = ['n1', 'n2', 'n3', 'n4', 'n5'].map((node) => ({
+    atUs: 950_000,
+    action: { type: 'revive', node } as const,
+  }));
+  await compare({ actions: [request] }, { actions: [request, powerFailure(900_000), ...revivals] });
+  expect(readRows()['Final values']).toEqual(['1 key', 'Unknown: no node has applied all commits', true]);
 });
