@@ -38,6 +38,8 @@ export interface EpisodeWords {
 }
 
 const MAX_SENTENCES = 5;
+/** How long the clients waited outranks every fact, so an episode always tells it. */
+const CLIENT_RANK = 12;
 /** Of one kind. Many of them have no sentence, or the same. */
 const MAX_TOLD_FACTS = 50;
 
@@ -46,14 +48,13 @@ interface Sentence {
   readonly text: string | undefined;
   readonly rank: number;
   readonly order: number;
-  /** It tells what the clients got, so it stays beyond {@link MAX_SENTENCES}. */
-  readonly isAlwaysTold?: boolean;
 }
 
 /** Tells the facts of an episode in their order, and then what is still open at its end. */
 export function tellEpisode(episode: Episode, context: EpisodeContext): EpisodeWords {
   const atEnd = (rank: number, text: string | undefined): Sentence => ({ text, rank, order: episode.facts.length });
   const facts = selectFacts(episode);
+  const { counts } = episode;
   const stallUs = findLongestStall(episode.stalls)?.fromUs ?? 0;
   const all: readonly Sentence[] = [
     { text: listActions(episode.actions, context), rank: 11, order: -1 },
@@ -68,11 +69,10 @@ export function tellEpisode(episode: Episode, context: EpisodeContext): EpisodeW
     })),
     {
       text: tellEpisodeStalls(episode.stalls, context),
-      rank: 0,
+      rank: CLIENT_RANK,
       order: facts.filter((fact) => timeOf(fact) <= stallUs).length - 0.5,
-      isAlwaysTold: true,
     },
-    { ...atEnd(9, tellRequests(episode, context)), isAlwaysTold: episode.counts.all > MAX_NAMED_REQUESTS },
+    atEnd(counts.all > MAX_NAMED_REQUESTS && counts.succeeded > 0 ? CLIENT_RANK : 9, tellRequests(episode, context)),
     atEnd(8, context.knowsRoles ? tellOpenOutage(episode, context) : 'The file does not say which nodes led.'),
     atEnd(episode.after.hasHearing === true ? 10 : 8, tellBlindSpot(episode, context)),
     atEnd(12, tellViolation(episode, context)),
@@ -80,7 +80,7 @@ export function tellEpisode(episode: Episode, context: EpisodeContext): EpisodeW
   const sentences = all
     .filter(({ text }, place) => text !== undefined && all.findIndex((one) => one.text === text) === place)
     .sort((one, other) => other.rank - one.rank)
-    .filter(({ isAlwaysTold }, place) => place < MAX_SENTENCES || isAlwaysTold === true)
+    .slice(0, MAX_SENTENCES)
     .sort((one, other) => one.order - other.order)
     .flatMap(({ text }) => text ?? []);
   return {
@@ -138,7 +138,7 @@ function findSlowest({ facts, counts }: Episode): Fact | undefined {
 }
 
 function tellFacts(facts: readonly Fact[], context: EpisodeContext, slowest: Fact | undefined): readonly Sentence[] {
-  return [...new Set(facts.map(({ type }) => type))].flatMap((type): readonly Sentence[] => {
+  return [...new Set(facts.map(({ type }) => type))].flatMap((type) => {
     const same = listFacts(facts, type);
     const [first, last] = [same[0], same.at(-1)];
     if (first === undefined || last === undefined) return [];
@@ -154,9 +154,8 @@ function tellFacts(facts: readonly Fact[], context: EpisodeContext, slowest: Fac
     }
     return same.slice(-MAX_TOLD_FACTS).map((fact) => ({
       text: wording.long(fact, context),
-      rank,
+      rank: fact === slowest ? CLIENT_RANK : rank,
       order: facts.lastIndexOf(fact),
-      isAlwaysTold: fact === slowest,
     }));
   });
 }
