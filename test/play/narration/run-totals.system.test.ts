@@ -38,7 +38,7 @@ function expectFiguresOfReport(run: Run, batchEvents: number): RunTotals {
 
 it('the totals of a random run are those of its report', async () => {
   await fc.assert(
-    fc.asyncProperty(anyRun(), fc.integer({ min: 1, max: 500 }), async (run, events) => {
+    fc.property(anyRun(), fc.integer({ min: 1, max: 500 }), (run, events) => {
       expectFiguresOfReport(run, events);
     }),
     { numRuns: scaled(400), seed: seedOr(1) },
