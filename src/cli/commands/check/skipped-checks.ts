@@ -7,7 +7,7 @@ import {
   MAX_WATCHED_REQUESTS,
 } from '../../../core/check/linearizability/linearizability-checker.ts';
 
-export interface SkippedCheck {
+interface SkippedCheck {
   /** Its key in the JSON output. */
   readonly name: InvariantName | 'linearizability';
   readonly title: string;

@@ -37,7 +37,7 @@ interface SkippedEvents {
 export type Skip = Readonly<SkippedPeriod | SkippedEvents>;
 
 /** A further skip replaces the last one. So the list has the first and the latest, and shows whether there were others. */
-export const MAX_SKIPS = 3;
+const MAX_SKIPS = 3;
 
 /**
  * What one invariant has compared, and what it has skipped. An invariant without a violation has held only if it skipped nothing.
