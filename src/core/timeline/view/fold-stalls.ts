@@ -16,6 +16,9 @@ import { type Draft, type Mutable, own } from './view.ts';
 
 type Ending = 'committed' | 'failed' | 'unknown';
 
+/** A run has the clients of a load and a few others. A page of a real cluster takes a new name at each reload. */
+const MAX_CLIENTS = 400;
+
 /** Follows the waiting writes, after the event was folded in. `worldBefore` and `appliedBefore` are those before it. */
 export function foldStalls(
   draft: Draft,
@@ -31,7 +34,7 @@ export function foldStalls(
     ending = 'committed';
   }
   const { wait, waiting } = draft.stalls;
-  const isWaiting = waiting > 0 && countsWaits(draft);
+  const isWaiting = waiting.length > 0 && countsWaits(draft);
   const isSame = wait === undefined ? !isWaiting : wait.isWaiting === isWaiting && ending === undefined;
   if (!isSame || (wait?.isWaiting === true && draft.world !== worldBefore)) {
     changeWait(draft, worldBefore, isWaiting, ending);
@@ -46,35 +49,32 @@ function ownStalls(draft: Draft): Mutable<StallRecord> {
 
 /** A write for one named node can wait for that node while the cluster is healthy. Its success counts all the same. */
 function openWrite(draft: Draft, { requestId, operation }: Extract<EventBody, { type: 'request-submitted' }>): void {
-  if (operation.type === 'get' || draft.stalls.writes.has(requestId)) return;
-  const stalls = ownStalls(draft);
-  stalls.writes = stalls.writes.set(requestId, operation.node === undefined);
-  if (operation.node === undefined) stalls.waiting += 1;
+  if (operation.type === 'get') return;
+  const list = operation.node === undefined ? 'waiting' : 'named';
+  ownStalls(draft)[list] = [...draft.stalls[list], requestId];
 }
 
 function closeWrite(
   draft: Draft,
   { requestId, outcome }: Extract<EventBody, { type: 'request-ended' }>,
 ): Ending | undefined {
-  const hasWaited = draft.stalls.writes.get(requestId);
-  if (hasWaited === undefined) return undefined;
-  const stalls = ownStalls(draft);
-  stalls.writes = stalls.writes.delete(requestId);
-  if (hasWaited) stalls.waiting -= 1;
-  return hasWaited || outcome.type === 'committed' ? outcome.type : undefined;
+  const list = draft.stalls.waiting.includes(requestId) ? 'waiting' : 'named';
+  if (!draft.stalls[list].includes(requestId)) return undefined;
+  ownStalls(draft)[list] = draft.stalls[list].filter((id) => id !== requestId);
+  return list === 'waiting' || outcome.type === 'committed' ? outcome.type : undefined;
 }
 
 function noteClient(draft: Draft, actor: string, { message }: Extract<EventBody, { type: 'message-sent' }>): void {
   // A node forwards the requests of all clients.
   if (message.type !== 'client-request' || !isClientActor(actor)) return;
-  const clients = draft.stalls.clients.add(ownerOf(message.command.client));
-  if (clients !== draft.stalls.clients) ownStalls(draft).clients = clients;
+  const [{ clients }, name] = [draft.stalls, ownerOf(message.command.client)];
+  if (!clients.includes(name)) ownStalls(draft).clients = [...clients, name].slice(-MAX_CLIENTS);
 }
 
 /** The events of a real cluster have no outcomes of other clients, so their write succeeds when the first node applies it. */
 function isOtherWrite({ stalls }: Draft, { entry, isDuplicate }: Extract<EventBody, { type: 'applied' }>): boolean {
   if (stalls.wait === undefined || isDuplicate || entry.type !== 'command') return false;
-  return !stalls.clients.has(ownerOf(parseCommand(entry.command)?.client ?? ''));
+  return !stalls.clients.includes(ownerOf(parseCommand(entry.command)?.client ?? ''));
 }
 
 /** A page adds to its name after a dot for the clients of its load. */

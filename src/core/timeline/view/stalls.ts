@@ -1,4 +1,3 @@
-import { Map as ImmutableMap, Set as ImmutableSet } from 'immutable';
 import type { World } from '../../run/world.ts';
 import { outagesIn, type View } from './view.ts';
 
@@ -41,12 +40,11 @@ export interface StallRecord {
   /** Of all that have ended. */
   readonly totals: StallTotals;
   readonly wait: Wait | undefined;
-  /** The writes without an outcome, by request. False for one that only a named node may answer. */
-  readonly writes: ImmutableMap<string, boolean>;
-  /** How many of them are true. */
-  readonly waiting: number;
+  /** The ids of the writes without an outcome. Those for one named node are apart. They are few, so lists are faster than maps. */
+  readonly waiting: readonly string[];
+  readonly named: readonly string[];
   /** The names in the commands of the clients whose outcomes are among the events. */
-  readonly clients: ImmutableSet<string>;
+  readonly clients: readonly string[];
 }
 
 export const MAX_STALLS = 400;
@@ -58,9 +56,9 @@ export const noStalls: StallRecord = {
   ended: [],
   totals: { count: 0, totalUs: 0, longestUs: 0 },
   wait: undefined,
-  writes: ImmutableMap(),
-  waiting: 0,
-  clients: ImmutableSet(),
+  waiting: [],
+  named: [],
+  clients: [],
 };
 
 /** The last {@link MAX_STALLS} stalls until `nowUs`, oldest first. */
