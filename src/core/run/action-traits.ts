@@ -161,7 +161,7 @@ function judgeDisk(action: ActionByType['set-disk'], before: World | undefined):
   return earlier.some(({ disk }) => isLonger(latency, disk)) ? 'slow-disk' : undefined;
 }
 
-function isLonger(delay: Delay | undefined, earlier: Delay): boolean {
+export function isLonger(delay: Delay | undefined, earlier: Delay): boolean {
   return delay !== undefined && delay.meanMs + delay.spreadMs > earlier.meanMs + earlier.spreadMs;
 }
 

@@ -2,7 +2,7 @@ import { parseCommand } from '../../kv/parse-command.ts';
 import { isClientActor } from '../../run/client-actor.ts';
 import type { World } from '../../run/world.ts';
 import type { EventBody, TimelineEvent } from '../events/event.ts';
-import { addStall, advanceWait, MAX_STALLS, STALL_US, stallOf, type StallRecord } from './stalls.ts';
+import { addStall, advanceWait, hasLapsed, MAX_STALLS, stallOf, type StallRecord } from './stalls.ts';
 import { type Draft, type Mutable, own } from './view.ts';
 
 // A stall is measured from the requests alone, so that it shows every fault, also one under which the leader keeps its majority.
@@ -47,7 +47,7 @@ function ownStalls(draft: Draft): Mutable<StallRecord> {
   return stalls;
 }
 
-/** A write for one named node can wait for that node while the cluster is healthy. Its success counts all the same. */
+/** A write for one named node can wait for that node while the cluster is healthy. Its outcome counts all the same. */
 function openWrite(draft: Draft, { requestId, operation }: Extract<EventBody, { type: 'request-submitted' }>): void {
   if (operation.type === 'get') return;
   const list = operation.node === undefined ? 'waiting' : 'named';
@@ -61,7 +61,7 @@ function closeWrite(
   const list = draft.stalls.waiting.includes(requestId) ? 'waiting' : 'named';
   if (!draft.stalls[list].includes(requestId)) return undefined;
   ownStalls(draft)[list] = draft.stalls[list].filter((id) => id !== requestId);
-  return list === 'waiting' || outcome.type === 'committed' ? outcome.type : undefined;
+  return outcome.type;
 }
 
 function noteClient(draft: Draft, actor: string, { message }: Extract<EventBody, { type: 'message-sent' }>): void {
@@ -71,7 +71,10 @@ function noteClient(draft: Draft, actor: string, { message }: Extract<EventBody,
   if (!clients.includes(name)) ownStalls(draft).clients = [...clients, name].slice(-MAX_CLIENTS);
 }
 
-/** The events of a real cluster have no outcomes of other clients, so their write succeeds when the first node applies it. */
+/**
+ * The events of a real cluster have no outcomes of other clients, so their write succeeds when the first node applies it. Call this only
+ * if `applied` has changed, which it does at that node, and not for a read.
+ */
 function isOtherWrite({ stalls }: Draft, { entry, isDuplicate }: Extract<EventBody, { type: 'applied' }>): boolean {
   if (stalls.wait === undefined || isDuplicate || entry.type !== 'command') return false;
   return !stalls.clients.includes(ownerOf(parseCommand(entry.command)?.client ?? ''));
@@ -95,28 +98,21 @@ function changeWait(draft: Draft, worldBefore: World, isWaiting: boolean, ending
   const { atUs } = draft;
   const stalls = ownStalls(draft);
   let wait = stalls.wait && advanceWait(stalls.wait, worldBefore, atUs);
-  const hasLapsed = wait !== undefined && atUs - wait.sinceUs >= STALL_US;
-  if (wait !== undefined && (hasLapsed || ending === 'committed')) {
+  if (wait !== undefined && (hasLapsed(wait, atUs) || ending === 'committed')) {
     if (wait.isStall) {
-      const stall = stallOf(wait, hasLapsed ? wait.sinceUs : atUs, draft);
+      const stall = stallOf(wait, hasLapsed(wait, atUs) ? wait.sinceUs : atUs, draft);
       stalls.ended = [...stalls.ended, stall].slice(-MAX_STALLS);
       stalls.totals = addStall(stalls.totals, stall);
     }
     wait = undefined;
-  } else if (wait !== undefined) {
-    const { failed, unknown } = wait;
-    // A write that ends in a blind spot or by hand did not count as waiting.
-    const counted = wait.isWaiting ? ending : undefined;
-    wait = {
-      ...wait,
-      isWaiting,
-      sinceUs: isWaiting ? atUs : wait.sinceUs,
-      failed: failed + (counted === 'failed' ? 1 : 0),
-      unknown: unknown + (counted === 'unknown' ? 1 : 0),
-    };
+  } else if (wait !== undefined && ending !== 'committed') {
+    const setbacks = ending === undefined ? wait.setbacks : { ...wait.setbacks, [ending]: wait.setbacks[ending] + 1 };
+    const isPause = !wait.isWaiting && !isWaiting;
+    wait = { ...wait, setbacks, ...(!isPause && { isWaiting, sinceUs: atUs, setbacksSince: setbacks }) };
   }
   if (wait === undefined && isWaiting) {
-    wait = { fromUs: atUs, failed: 0, unknown: 0, isWaiting, sinceUs: atUs, waitedUs: 0, isStall: false };
+    const setbacks = { failed: 0, unknown: 0 };
+    wait = { fromUs: atUs, setbacks, setbacksSince: setbacks, isWaiting, sinceUs: atUs, waitedUs: 0, isStall: false };
   }
   stalls.wait = wait;
 }

@@ -23,8 +23,14 @@ export interface StallTotals {
   readonly longestUs: number;
 }
 
+type Setbacks = Pick<Stall, 'failed' | 'unknown'>;
+
 /** The time since a write began to wait without a success. Most end within milliseconds, and are no stall. */
-export interface Wait extends Pick<Stall, 'fromUs' | 'failed' | 'unknown'> {
+export interface Wait {
+  readonly fromUs: number;
+  /** So far, and at `sinceUs`. They differ if a write for a named node ends in a pause. */
+  readonly setbacks: Setbacks;
+  readonly setbacksSince: Setbacks;
   /** Whether a write waits since `sinceUs`, and for how long writes had waited before that. */
   readonly isWaiting: boolean;
   readonly sinceUs: number;
@@ -100,6 +106,11 @@ export function findLastingStall(view: View, nowUs: number): Stall | undefined {
   return stall !== undefined && nowUs - stall.toUs < STALL_US && isToldStall(stall) ? stall : undefined;
 }
 
+/** Returns true if no write has waited for a whole second, so the wait ended at `sinceUs`. */
+export function hasLapsed({ isWaiting, sinceUs }: Wait, nowUs: number): boolean {
+  return !isWaiting && nowUs - sinceUs >= STALL_US;
+}
+
 /** Returns the wait at a later moment, if nothing happens until then. */
 export function advanceWait(wait: Wait, world: World, nowUs: number): Wait {
   if (!wait.isWaiting || nowUs <= wait.sinceUs) return wait;
@@ -112,8 +123,13 @@ export function advanceWait(wait: Wait, world: World, nowUs: number): Wait {
   return { ...wait, sinceUs: nowUs, waitedUs, isStall };
 }
 
-export function stallOf({ fromUs, failed, unknown }: Wait, toUs: number, view: View): Stall {
-  return { fromUs, toUs, failed, unknown, outageUs: findCoveredUs({ fromUs, toUs }, outagesIn(view, toUs)) };
+export function stallOf({ fromUs, sinceUs, setbacks, setbacksSince }: Wait, toUs: number, view: View): Stall {
+  return {
+    fromUs,
+    toUs,
+    ...(toUs === sinceUs ? setbacksSince : setbacks),
+    outageUs: findCoveredUs({ fromUs, toUs }, outagesIn(view, toUs)),
+  };
 }
 
 /** How much of the whole lies within any of the parts. They can overlap. */

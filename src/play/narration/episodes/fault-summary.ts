@@ -9,8 +9,7 @@ import {
   type ToldAction,
   wordsOf,
 } from './action-titles.ts';
-import { changeWorld } from '../../../core/run/world.ts';
-import { findFaultEndUs } from './faults-in-force.ts';
+import { findFaultEndUs } from './fault-end.ts';
 import type { Chronicle, Stop } from './chronicle.ts';
 import { reportMoment } from '../names/report-names.ts';
 import { FOR_UNKNOWN_TIME, hasLasted, isFailure, tellStops } from './stop-words.ts';
@@ -69,18 +68,8 @@ export function tellFaults(chronicle: Chronicle, excerpt: Excerpt): string {
     : 'The events show no node that stopped, and no cut link.';
 }
 
-/** Stops and cuts have sentences of their own, with their lengths. */
-const lastingActions: ReadonlySet<string> = new Set(['set-disk', 'set-handling', 'set-links', 'set-clock', 'flap']);
-
 function tellEnd(fault: ToldAction, { actions }: Chronicle): string {
-  if (!lastingActions.has(fault.action.type)) return '';
-  const worlds = actions
-    .filter(({ index }) => index >= fault.index)
-    .map(({ action, before, after, atUs }) => ({
-      fromUs: atUs,
-      world: after ?? changeWorld(before.world, action, atUs),
-    }));
-  const endUs = findFaultEndUs(fault, worlds);
+  const endUs = findFaultEndUs(fault, actions);
   return endUs === undefined ? '' : `, until ${reportMoment(endUs)}`;
 }
 

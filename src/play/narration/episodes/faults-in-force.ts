@@ -1,14 +1,13 @@
 import type { NodeId } from '../../../core/raft/types.ts';
-import type { Delay, LinkQuality } from '../../../core/run/action.ts';
-import { linkKey } from '../../../core/run/links.ts';
-import { initialWorld, type Machine, type World } from '../../../core/run/world.ts';
+import { type LinkQuality, mayDuplicate } from '../../../core/run/action.ts';
+import { isLonger } from '../../../core/run/action-traits.ts';
 import type { RunConfig } from '../../../core/run/run.ts';
-import type { NotedAction } from './chronicle.ts';
+import { initialWorld, isSlow, type Machine, type World } from '../../../core/run/world.ts';
 
-/** A fault that lasts. The `targets` are nodes, or the keys of links. */
 export interface LastingFault {
   readonly type: keyof typeof nodeFaults | keyof typeof linkFaults | 'cut' | 'clog' | 'flap';
-  readonly targets: readonly string[];
+  /** Empty for a fault of links. */
+  readonly nodes: readonly NodeId[];
 }
 
 /** A world, from the moment of the action that made it. */
@@ -21,74 +20,38 @@ const nodeFaults = {
   down: ({ status, isShutDown, isUnreachable }) => status === 'down' && (isShutDown ?? isUnreachable) === undefined,
   unreachable: ({ isUnreachable }) => isUnreachable === true,
   paused: ({ status }) => status === 'paused',
-  'slow-disk': ({ disk }, usual) => isLonger(disk, usual.disk),
-  'faulty-disk': ({ writes }, usual) => writes === 'full' && usual.writes !== 'full',
-  'slow-node': ({ handling }, usual) => isLonger(handling, usual.handling),
-  'clock-drift': ({ clock }, usual) => Math.abs(clock.driftPpm) > Math.abs(usual.clock.driftPpm),
-} satisfies Record<string, (machine: Machine, usual: Machine) => boolean>;
+  'slow-disk': ({ disk }, config) => isLonger(disk, config.disk),
+  'full-disk': ({ writes }) => writes === 'full',
+  'slow-node': isSlow,
+  'clock-drift': ({ clock }) => clock.driftPpm !== 0,
+} satisfies Record<string, (machine: Machine, config: RunConfig) => boolean>;
 
+/** A loss is a fault even if the run began with it. A latency is one only beyond that of the start. */
 const linkFaults = {
-  'lossy-link': ({ loss }, usual) => loss > usual.loss,
+  'lossy-link': ({ loss }) => loss > 0,
   'slow-link': ({ latency }, usual) => isLonger(latency, usual.latency),
-  'repeating-link': ({ duplication, replay }, usual) =>
-    duplication > usual.duplication || (replay?.chance ?? 0) > (usual.replay?.chance ?? 0),
-  'reordering-link': ({ reordering }, usual) => (reordering?.chance ?? 0) > (usual.reordering?.chance ?? 0),
+  'repeating-link': mayDuplicate,
+  'reordering-link': ({ reordering }) => reordering !== undefined,
 } satisfies Record<string, (link: LinkQuality, usual: LinkQuality) => boolean>;
 
-function isLonger(delay: Delay, usual: Delay): boolean {
-  return delay.meanMs + delay.spreadMs > usual.meanMs + usual.spreadMs;
-}
-
-/** Stands for all links that have no quality of their own. */
-const OTHER_LINKS = linkKey('*', '*');
-
-/** Lists what is worse than in the `usual` world. A node that this lacks is compared with its first one. */
-function listFaults({ world, fromUs }: TimedWorld, usual: World): readonly LastingFault[] {
-  const [firstUsual] = Object.values(usual.machines);
-  const links = [OTHER_LINKS, ...Object.keys({ ...world.linkQualities, ...usual.linkQualities })];
-  const qualityIn = ({ linkQualities, network }: World, link: string): LinkQuality => linkQualities[link] ?? network;
-  const isWorse = (node: NodeId, test: (machine: Machine, usual: Machine) => boolean): boolean => {
-    const [machine, before = firstUsual] = [world.machines[node], usual.machines[node]];
-    return machine !== undefined && before !== undefined && test(machine, before);
-  };
-  const all: LastingFault[] = [
-    ...entriesOf(nodeFaults).map(([type, test]) => ({ type, targets: world.nodes.filter((id) => isWorse(id, test)) })),
-    ...entriesOf(linkFaults).map(([type, test]) => ({
-      type,
-      targets: links.filter((link) => test(qualityIn(world, link), qualityIn(usual, link))),
-    })),
-    { type: 'cut', targets: [...world.cuts] },
-    { type: 'clog', targets: Object.keys(world.clogs).filter((link) => (world.clogs[link] ?? 0) > fromUs) },
-    { type: 'flap', targets: Object.keys(world.flaps).filter((link) => world.flaps[link] !== usual.flaps[link]) },
+/** The faults of any of these worlds. */
+export function listFaultsInForce(worlds: readonly TimedWorld[], config: RunConfig): readonly LastingFault[] {
+  const usual = initialWorld(config).network;
+  const links = worlds.flatMap(({ world }) => [world.network, ...Object.values(world.linkQualities)]);
+  const machines = worlds.flatMap(({ world }) => Object.entries(world.machines));
+  const ofNodes = entriesOf(nodeFaults).flatMap(([type, test]) => {
+    const nodes = new Set(machines.flatMap(([id, machine]) => (test(machine, config) ? id : [])));
+    return nodes.size === 0 ? [] : { type, nodes: [...nodes] };
+  });
+  const ofLinks: readonly (readonly [LastingFault['type'], boolean])[] = [
+    ...entriesOf(linkFaults).map(([type, test]) => [type, links.some((link) => test(link, usual))] as const),
+    ['cut', worlds.some(({ world }) => world.cuts.size > 0)],
+    ['clog', worlds.some(({ world, fromUs }) => Object.values(world.clogs).some((untilUs) => untilUs > fromUs))],
+    ['flap', worlds.some(({ world }) => Object.keys(world.flaps).length > 0)],
   ];
-  return all.filter(({ targets }) => targets.length > 0);
+  return [...ofNodes, ...ofLinks.flatMap(([type, holds]) => (holds ? { type, nodes: [] } : []))];
 }
 
 function entriesOf<Key extends string, Value>(record: Record<Key, Value>): readonly (readonly [Key, Value])[] {
   return Object.entries(record) as [Key, Value][];
-}
-
-/** The faults of any of these worlds. A loss is one even if the run began with it. */
-export function listFaultsInForce(worlds: readonly TimedWorld[], config: RunConfig): readonly LastingFault[] {
-  const usual = initialWorld({ ...config, network: { ...config.network, loss: 0 } });
-  const all = worlds.flatMap((one) => listFaults(one, usual));
-  return [...new Set(all.map(({ type }) => type))].map((type) => ({
-    type,
-    targets: [...new Set(all.flatMap((one) => (one.type === type ? one.targets : [])))],
-  }));
-}
-
-/** Returns when later actions had undone all that the first one made worse. Undefined if they have not. */
-export function findFaultEndUs(
-  { before, atUs }: NotedAction,
-  [own, ...later]: readonly TimedWorld[],
-): number | undefined {
-  const listMarks = (world: World): readonly string[] =>
-    listFaults({ world, fromUs: atUs }, before.world).flatMap(({ type, targets }) =>
-      targets.map((target) => `${type} ${target}`),
-    );
-  const known = new Set(listMarks(before.world));
-  const made = new Set(listMarks(own?.world ?? before.world).filter((mark) => !known.has(mark)));
-  if (made.size === 0) return undefined;
-  return later.find(({ world }) => !listMarks(world).some((mark) => made.has(mark)))?.fromUs;
 }

@@ -72,6 +72,9 @@ function blameAttempts(stall: Stall, { view, timeouts }: StallEvidence, explains
   const silent = [...timeouts].filter(([, attempts]) => findCoveredUs(stall, attempts) > 0);
   const all = silent.flatMap(([, attempts]) => attempts);
   const nodes = silent.map(([node]) => node);
-  if (stall.isOngoing === true || leader === undefined || nodes.includes(leader) || !explains(all)) return undefined;
+  if (stall.isOngoing === true || leader === undefined || nodes.includes(leader)) return undefined;
+  // Before this leader was ready, the silent node can have been the only one to ask.
+  const readyUs = view.leaderChanges.at(-1)?.committedUs ?? 0;
+  if (!explains(all.map(({ fromUs, toUs }) => ({ fromUs: Math.max(fromUs, readyUs), toUs })))) return undefined;
   return { type: 'attempts', nodes, lengthUs: findCoveredUs(stall, all) };
 }

@@ -73,13 +73,13 @@ const faultWords: Readonly<Record<LastingFault['type'], (names: string, isOne: b
   unreachable: (names) => `the page did not reach ${names}`,
   paused: (names, isOne) => `${names} ${isOne ? 'was' : 'were'} paused`,
   'slow-disk': (names, isOne) => (isOne ? `the disk of ${names} was slow` : `the disks of ${names} were slow`),
-  'faulty-disk': (names, isOne) => (isOne ? `the disk of ${names} was full` : `the disks of ${names} were full`),
+  'full-disk': (names, isOne) => (isOne ? `the disk of ${names} was full` : `the disks of ${names} were full`),
   'slow-node': (names, isOne) => `${names} ${isOne ? 'was' : 'were'} slow`,
   'clock-drift': (names, isOne) => `the ${isOne ? 'clock' : 'clocks'} of ${names} drifted`,
-  'lossy-link': () => 'links lost messages',
+  'lossy-link': () => 'links were lossy',
   'slow-link': () => 'links were slow',
-  'repeating-link': () => 'links repeated messages',
-  'reordering-link': () => 'links reordered messages',
+  'repeating-link': () => 'links could repeat messages',
+  'reordering-link': () => 'links could reorder messages',
   cut: () => 'links were cut',
   clog: () => 'links were clogged',
   flap: () => 'links went down and up',
@@ -87,8 +87,8 @@ const faultWords: Readonly<Record<LastingFault['type'], (names: string, isOne: b
 
 /** It claims no cause. Without a known fault it says nothing, because a real cluster can have one that no event shows. */
 function tellFaultsInForce(faults: readonly LastingFault[], source: Source): string | undefined {
-  const clauses = faults.map(({ type, targets }) =>
-    faultWords[type](listNodes(source, targets, MAX_NAMED_NODES), targets.length === 1),
+  const clauses = faults.map(({ type, nodes }) =>
+    faultWords[type](listNodes(source, nodes, MAX_NAMED_NODES), nodes.length === 1),
   );
   const last = clauses.pop();
   return last && `In that time, ${clauses.length === 0 ? last : `${clauses.join(', ')}, and ${last}`}.`;

@@ -3,7 +3,14 @@ import type { NodeId } from '../../../core/raft/types.ts';
 import type { RunConfig } from '../../../core/run/run.ts';
 import type { EventBody } from '../../../core/timeline/events/event.ts';
 import type { Row } from '../../../core/timeline/export/excerpt.ts';
-import { findLastStall, isToldStall, type Period, type Stall, STALL_US } from '../../../core/timeline/view/stalls.ts';
+import {
+  findLastStall,
+  hasLapsed,
+  isToldStall,
+  type Period,
+  type Stall,
+  STALL_US,
+} from '../../../core/timeline/view/stalls.ts';
 import type { View } from '../../../core/timeline/view/view.ts';
 import { type LastingFault, listFaultsInForce, type TimedWorld } from './faults-in-force.ts';
 import { findStallCause, type StallCause } from './stall-causes.ts';
@@ -43,6 +50,8 @@ export class StallWriter {
   /** How many of the view's stalls had ended at the last look. */
   #endedCount: number;
   #nextLookUs = 0;
+  /** A stall as it was at its last outcome. The fold ends it only at the next write, when another node can lead. */
+  #paused: NotedStall | undefined;
 
   constructor(config: RunConfig, before: View, fromUs: number) {
     this.#config = config;
@@ -106,7 +115,10 @@ export class StallWriter {
     const { atUs, stalls } = view;
     this.#ended.push(...this.#explainAll(this.#listNew(view), view));
     this.#endedCount = stalls.totals.count;
-    const neededFromUs = stalls.wait?.fromUs ?? atUs;
+    const { wait } = stalls;
+    const last = wait?.isWaiting === false ? findLastStall(view, atUs) : undefined;
+    [this.#paused] = last === undefined ? [] : this.#explainAll([last], view);
+    const neededFromUs = wait === undefined || hasLapsed(wait, atUs) ? atUs : wait.fromUs;
     this.#nextLookUs = neededFromUs + LOOK_EVERY_US;
     while ((this.#worlds[1]?.fromUs ?? Infinity) <= neededFromUs) this.#worlds.shift();
     for (const periods of [...this.#slowWrites.values(), ...this.#timeouts.values()]) {
@@ -124,6 +136,7 @@ export class StallWriter {
 
   #explain(stall: Stall, view: View): NotedStall {
     const { fromUs, toUs } = stall;
+    if (this.#paused?.fromUs === fromUs && this.#paused.toUs === toUs && stall.isOngoing !== true) return this.#paused;
     // Several actions at one moment leave only the world of the last.
     const during = this.#worlds.flatMap((one, place, all) => {
       const startUs = Math.max(one.fromUs, fromUs);

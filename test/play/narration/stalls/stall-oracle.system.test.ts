@@ -120,7 +120,8 @@ function readStalls(run: Run, events: readonly TimelineEvent[], readyUs: number)
       });
       const toUs = at === all.length - 1 && successUs - span.toUs < SECOND_US ? successUs : span.toUs;
       const count = (outcome: string) =>
-        waits.filter((one) => one.outcome === outcome && one.toUs > span.fromUs && one.toUs <= toUs).length;
+        [...writes.values()].filter((one) => one.outcome === outcome && one.toUs > span.fromUs && one.toUs <= toUs)
+          .length;
       return isLong ? [{ fromUs: span.fromUs, toUs, failed: count('failed'), unknown: count('unknown') }] : [];
     });
   });

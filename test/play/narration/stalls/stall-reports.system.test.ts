@@ -45,7 +45,7 @@ describe('A report', () => {
       underLoad(setLinks({ loss: 0.6 }), setLinks({ loss: 0 })),
       '6.19 s',
       8,
-      'In that time, links lost messages.',
+      'In that time, links were lossy.',
     ],
   ])(
     'tells the stall under %s in its title, its summary and the episode of the fault',
@@ -86,6 +86,31 @@ describe('A report', () => {
     expect(told).toMatch(/In that time, the disk of n1 was slow, and n2 was slow\.$/);
   });
 
+  it('keeps the words for a stall, whatever happens after its last outcome', () => {
+    const steps: Step[] = [[1_000, setLinks({ latency: delay(6_000) }, replies)], write(1_100), write(2_000)];
+    const tell = (more: Step[]) => listStallSentences(reportOn(runOf(12_000, [...steps, ...more])).report);
+    expect(tell([]).join()).toMatch(/links were slow\.$/);
+    expect(tell([[9_000, { type: 'kill', node: 'n2' }]])).toEqual(tell([]));
+  });
+
+  it('does not blame attempts at a node while that node was the leader', () => {
+    const run = underLoad(setLinks({ latency: delay(6_000) }, replies), { type: 'kill', node: 'n2' });
+    expect(listStallSentences(reportOn(run).report).join()).toMatch(/In that time, .*links were slow/);
+  });
+
+  it('counts the failed writes for a named node within the stall, but none after it', () => {
+    const named = [1_500, 5_300].map((atMs) => write(atMs, { node: 'n1' }));
+    const { report } = reportOn(runOf(8_000, [[500, disk(['n1', 'n3'], 60_000)], write(1_000), ...named]));
+    expect(lineOf(report, 'Outages')).toContain('In that time, 1 write failed and 1 ended with an unknown outcome.');
+  });
+
+  it('ends a slowdown when another setting replaces it', () => {
+    const steps = [100, 6_000, 10].map((ms, place): Step => [1_000 * (place + 1), disk(['n1'], ms)]);
+    expect(lineOf(reportOn(runOf(4_000, steps)).report, 'Faults')).toMatch(
+      /100 ms at 1\.00 s, until 2\.00 s; .* 6,000 ms at 2\.00 s, until 3\.00 s\.$/,
+    );
+  });
+
   it('tells the longest stall of an episode, counts the others, and says when a link stopped flapping', () => {
     const { report } = reportOn(underLoad({ type: 'flap', links: replies, downMs: 1_500, upMs: 100 }, heal));
     expect(listStallSentences(report)).toEqual([
@@ -94,7 +119,7 @@ describe('A report', () => {
     expect(lineOf(report, 'Faults')).toMatch(/, until 9\.00 s\.$/);
   });
 
-  it('gives no end for a fault that was only reduced, and a lower bound for a stall that lasts', () => {
+  it('gives no end for a fault that goes on at one node, and a lower bound for a stall that lasts', () => {
     const { report } = reportOn({ ...underLoad(disk(['n1', 'n3'], 60_000), disk(['n1'], 3)), untilUs: 10_000_000 });
     expect(lineOf(report, 'Faults')).toMatch(/ at 3\.00 s\.$/);
     expect(report.title).toMatch(/writes stalled for at least 7\.00 s/);
