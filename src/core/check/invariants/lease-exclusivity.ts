@@ -38,7 +38,8 @@ export class LeaseExclusivity implements Invariant {
       const drift = findDrift({ config: cluster.config, world });
       const cause = drift ?? (action.type === 'jump-clock' ? { type: 'clock-jump' } : undefined);
       if (wasDrifting || cause !== undefined) this.#untrustedUntilUs = untilUs;
-      if (wasDrifting || cause === undefined) return undefined;
+      const hasSameCause = wasDrifting && JSON.stringify(cause) === JSON.stringify(this.#distrust?.reason);
+      if (cause === undefined || hasSameCause) return undefined;
       this.#endDistrust(atUs);
       this.#distrust = beginPeriod(cause, atUs);
       return undefined;

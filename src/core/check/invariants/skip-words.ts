@@ -1,4 +1,4 @@
-import { countOf } from '../../base/text.ts';
+import { countOf, momentOf } from '../../base/text.ts';
 import { shownDrift, shownDriftSize } from '../../timeline/describe/drift-words.ts';
 import type { Skip, SkipReason } from './coverage.ts';
 
@@ -17,15 +17,11 @@ export function tellSkips(skips: readonly Skip[], title?: string): string {
 }
 
 function tellTime(skip: Skip): string {
-  const from = momentOf(skip.fromUs);
+  const from = momentOf(skip.fromUs, 2);
   if (skip.toUs === undefined) return `since ${from}`;
-  const to = momentOf(skip.toUs);
+  const to = momentOf(skip.toUs, 2);
   if (from === to) return `at ${from}`;
   return `${skip.type === 'events' ? `in ${countOf(skip.count)} cases ` : ''}from ${from} to ${to}`;
-}
-
-function momentOf(us: number): string {
-  return `${(us / 1_000_000).toFixed(2)} s`;
 }
 
 /** A cause can end before its period does, so each is told in the past. */

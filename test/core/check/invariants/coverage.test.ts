@@ -38,6 +38,19 @@ describe('The check of leases', () => {
     ]);
   });
 
+  it('names the clock that still drifts when another has stopped', () => {
+    const other: Step = [3_400, { type: 'set-clock', nodes: ['n3'], driftPpm: 30_000 }];
+    expect(play(5_000, drift(3_300, 20_000), other, drift(3_500, 0), write(4_000))).toEqual([
+      2,
+      'Not checked since 3.50 s: n3’s clock ran 3 % fast, and leases allow 1 %.',
+    ]);
+  });
+
+  it('tells a late moment in days and hours', () => {
+    const skip = { type: 'period', reason: { type: 'clock-jump' }, fromUs: 90_000e6, toUs: undefined } as const;
+    expect(tellSkips([skip])).toMatch(/^Not checked since 1 day 1 h 0 min 0\.00 s:/);
+  });
+
   it('tells the first and the latest of many periods, each with its own cause', () => {
     const jumps = [3_300, 4_000, 4_500].flatMap((atMs) => [jump(atMs), write(atMs + 100)]);
     expect(play(5_500, ...jumps, drift(5_000, 20_000), write(5_100))).toEqual([
