@@ -23,6 +23,7 @@ const switches = switchGroups.flatMap(([, group]) => group);
 /** Every run has the same settings here, in the same order. */
 function describeNamedSettings({ seed, config }: Run): readonly string[] {
   const { nodes, electionTimeoutMs, heartbeatMs, sabotages = [], regions, network, disk, client } = config;
+  const { reordering, replay } = network;
   return [
     pluralize(nodes, 'node'),
     `election timeout ${electionTimeoutMs.min} to ${electionTimeoutMs.max} ms`,
@@ -42,6 +43,8 @@ function describeNamedSettings({ seed, config }: Run): readonly string[] {
     `latency ${shownDelay(network.latency)}`,
     `loss ${percent(network.loss)}`,
     `duplication ${percent(network.duplication)}`,
+    reordering ? `reordering of ${percent(reordering.chance)} by ${shownDelay(reordering.delay)}` : 'no reordering',
+    replay ? `replay of ${percent(replay.chance)} after ${shownDelay(replay.delay)}` : 'no replay',
     `disk ${shownDelay(disk)}`,
   ];
 }

@@ -12,6 +12,8 @@ import { RequestTotals } from './request-totals.ts';
 import { lengthOf } from './stretches.ts';
 
 export interface RunTotals {
+  /** The wait for the first leader is neither an outage nor a stall, so a run without one has none. */
+  readonly hadLeader: boolean;
   readonly outages: { readonly count: number; readonly totalUs: number; readonly longestUs: number };
   readonly requests: RequestTotals;
 }
@@ -51,9 +53,11 @@ export class RunCounter {
   /** Call it once, after the last events. */
   finish(endUs: number): RunTotals {
     const { chronicle } = this.#writer;
-    const outages = laterOutages({ ...chronicle, outages: [...this.#earlier, ...chronicle.outages] });
+    const all = [...this.#earlier, ...chronicle.outages];
+    const outages = laterOutages({ ...chronicle, outages: all });
     const lengthsUs = outages.map((one) => lengthOf(one, endUs));
     return {
+      hadLeader: !all.some(({ isFirstWait, end }) => isFirstWait === true && end === undefined),
       outages: {
         count: outages.length,
         totalUs: lengthsUs.reduce((sum, us) => sum + us, 0),

@@ -1,7 +1,8 @@
 import { secondsOf } from '../../../core/base/text.ts';
 import { describeDifferentSettings } from '../../../core/timeline/describe/describe-settings.ts';
 import type { Timeline } from '../../../core/timeline/timeline.ts';
-import { MAX_STALLS, totalStalls } from '../../../core/timeline/view/stalls.ts';
+import { MAX_STALLS } from '../../../core/timeline/view/stall-record.ts';
+import { totalStalls } from '../../../core/timeline/view/stalls.ts';
 import { MAX_LEADER_CHANGES } from '../../../core/timeline/view/view.ts';
 import { keyMarks } from '../../views/diagram/diagram-key.tsx';
 import { drawDiagram } from '../../views/diagram/draw.ts';

@@ -32,8 +32,14 @@ export function listFigures({ runs, endUs }: Comparison): readonly FigureRow[] {
   ];
   const values = compareValues(runs);
   return [
-    row('Outages', ({ outages }) => describeTimes(outages, 'outage')),
-    row('Stalls', ({ timeline }) => describeTimes(totalStalls(timeline.view, endUs), 'stall')),
+    row('Outages', ({ hadLeader, outages }) =>
+      hadLeader ? describeTimes(outages, 'outage') : { value: 'No leader', unit: 'in the whole run' },
+    ),
+    row('Stalls', ({ hadLeader, timeline }) =>
+      hadLeader
+        ? describeTimes(totalStalls(timeline.view, endUs), 'stall')
+        : { value: 'Not counted', unit: 'without a leader' },
+    ),
     ...requests.filter(({ figures }) => figures.some(({ value }) => value !== '0')),
     ...(values === undefined ? [] : [{ title: 'Final values', figures: values }]),
   ];

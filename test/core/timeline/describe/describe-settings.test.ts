@@ -48,3 +48,11 @@ it('a setting that New cluster lacks has the name of the reference', () => {
     'snapshot.chunkBytes 9 | the default snapshot.chunkBytes',
   ]);
 });
+
+it('names reordering and replay', () => {
+  const late = { chance: 0.5, delay: { meanMs: 100, spreadMs: 0 } };
+  expect(compare({ network: { ...newClusterConfig.network, reordering: late, replay: late } })).toEqual([
+    'reordering of 50 % by 100 ms | no reordering',
+    'replay of 50 % after 100 ms | no replay',
+  ]);
+});

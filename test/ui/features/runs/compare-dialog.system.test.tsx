@@ -134,3 +134,11 @@ test('a comparison claims no missing key while the nodes of a run have not appli
   await compare({ actions: [request] }, { actions: [request, powerFailure(900_000), ...revivals] });
   expect(readRows()['Final values']).toEqual(['1 key', 'Unknown: no node has applied all commits', true]);
 });
+
+test('a run that never had a leader does not count as one without outages and stalls', async () => {
+  await compare({ config: { ...defaultRunConfig, manualElections: true } }, {});
+  expect(readRows()).toMatchObject({
+    Outages: ['No leader in the whole run', 'None', true],
+    Stalls: ['Not counted without a leader', 'None', true],
+  });
+});
