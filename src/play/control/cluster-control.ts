@@ -35,7 +35,7 @@ import type { Speed, PacerControl } from './clock-speed.ts';
  * methods reject with a {@link ClusterError} if something is impossible, such as killing a node that is down.
  */
 export interface ClusterControl extends ScreenControl {
-  /** The clock, the leader, the state of each node, and what each change of leader cost. A node's `hasAllKeys` is false if its `store` lacks keys that the page has not loaded. */
+  /** The clock, the leader, the state of each node, what each change of leader cost, and the stalls. A node's `hasAllKeys` is false if its `store` lacks keys that the page has not loaded. */
   status(): Promise<ClusterStatus>;
   /** Performs any action. Resolves to the actions that reverse it, or to none if nothing does. */
   act(action: Action): Promise<readonly Action[]>;

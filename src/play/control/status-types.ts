@@ -3,7 +3,7 @@ import type { Regions } from '../../core/regions/regions.ts';
 import type { Membership } from '../../core/timeline/view/membership.ts';
 import type { RunConfig } from '../../core/run/run.ts';
 import type { AffectedRequest } from '../../core/timeline/request-queries/affected-requests.ts';
-import type { Stall } from '../../core/timeline/view/stalls.ts';
+import type { Stall } from '../../core/timeline/view/stall-record.ts';
 import type { LeaderChange, MessageView, View } from '../../core/timeline/view/view.ts';
 import type { ClockStatus } from './clock-status.ts';
 

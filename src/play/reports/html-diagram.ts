@@ -40,7 +40,8 @@ export function drawDiagram(report: Report, excerpt: Excerpt): string {
   const hasArrows = excerpt.handMessages.length > 0 && excerpt.handMessages.length <= MAX_ARROWS;
   const laneHeight = hasArrows ? 2 * LANE_HEIGHT : LANE_HEIGHT;
   const { partitions, stops, absences, stalls } = report.chronicle;
-  const names = [...spans.keys(), ...(partitions.length > 0 ? ['cut'] : []), ...(stalls.length > 0 ? ['stall'] : [])];
+  // The lane of the stalls has no name, because the margin is too narrow. The legend explains it.
+  const names = [...spans.keys(), ...(partitions.length > 0 ? ['cut'] : []), ...(stalls.length > 0 ? [''] : [])];
   const height = names.length * laneHeight;
   const middleOf = (lane: number): number => (lane + 0.5) * laneHeight;
   const outages = excerpt.knowsRoles ? laterOutages(report.chronicle) : [];
@@ -72,7 +73,7 @@ export function drawDiagram(report: Report, excerpt: Excerpt): string {
       stalls.map((stall) => ({ stall, start: { atUs: stall.fromUs }, end: { atUs: stall.toUs } })),
       scale,
       (box, { stall }) =>
-        `<rect class="stall" ${box} y="${middleOf(names.length - 1) - 5}" height="10" rx="3"><title>Stall: ${tellStallLength(stall)}</title></rect>`,
+        `<rect class="stall" ${box} y="${middleOf(names.length - 1) - 2}" height="4"><title>Stall: ${tellStallLength(stall)}</title></rect>`,
     ),
     ...names.map((name, lane) => `<text class="name" x="-10" y="${middleOf(lane)}">${escapeHtml(name)}</text>`),
     ...drawAxis(excerpt, scale, height + AXIS_HEIGHT / 2 + 2),

@@ -28,7 +28,7 @@ figure line.pointer { stroke: var(--ink-soft); stroke-width: 1; }
 figure rect { fill: var(--hue, var(--ink-soft)); }
 figure rect.outage { fill: var(--broken); opacity: 0.14; }
 figure rect.away { fill: var(--ink-soft); opacity: 0.16; }
-figure rect.stall { fill: var(--broken); fill-opacity: 0.2; stroke: var(--broken); }
+figure rect.stall { fill: var(--broken); mask: repeating-linear-gradient(90deg, #000 0 4px, #0000 0 7px); }
 figure rect.cut { fill: var(--broken); }
 figure ellipse { fill: var(--ink); }
 figure .number, figure .term { fill: var(--paper); font-size: 12px; font-weight: 600; }
@@ -42,7 +42,7 @@ figcaption em.leads { height: 10px; border-radius: 5px; }
 figcaption em.paused { border-top: 2px dotted; background: none; }
 figcaption em.away { height: 12px; opacity: 0.2; }
 figcaption em.outage { height: 12px; background: var(--broken); opacity: 0.2; }
-figcaption em.stall { height: 10px; box-shadow: inset 0 0 0 1px var(--broken); background: color-mix(in srgb, var(--broken) 20%, transparent); }
+figcaption em.stall { height: 4px; background: repeating-linear-gradient(90deg, var(--broken) 0 4px, #0000 0 7px); }
 figcaption em.stop { width: auto; height: auto; background: none; color: var(--broken); font-size: 16px; font-style: normal; font-weight: 600; }
 article { display: grid; grid-template-columns: minmax(0, 1fr) auto; grid-template-rows: auto auto 1fr; gap: 0 32px; padding: 16px 0; border-top: 1px solid var(--line); }
 article:nth-of-type(n + 21):not(:has([open])) { content-visibility: auto; contain-intrinsic-size: auto 400px; margin-right: -4px; padding-right: 4px; }

@@ -3,6 +3,7 @@ import type { Excerpt } from '../../core/timeline/export/excerpt.ts';
 import { wordsOf } from '../narration/episodes/action-titles.ts';
 import type { Chronicle } from '../narration/episodes/chronicle.ts';
 import { listContactChanges } from '../narration/episodes/contact-titles.ts';
+import { withStalls } from '../narration/episodes/episode-stalls.ts';
 import { type EpisodeWords, tellEpisode } from '../narration/episodes/episode-words.ts';
 import { type Episode, findEpisodes, FinishedEpisodes, MAX_EPISODES } from '../narration/episodes/episodes.ts';
 import type { KeptEpisodes } from '../narration/episodes/live-episodes.ts';
@@ -41,8 +42,12 @@ export function* tellEpisodes(chronicle: Chronicle, excerpt: ReportExcerpt): Gen
   const { kept, filter } = excerpt;
   const earlier = listEarlier(excerpt);
   const isWhole = earlier.length > 0 && (filter.fromUs ?? 0) <= 0;
-  const own = yield* findEpisodes(chronicle, excerpt, new FinishedEpisodes(earlier.length > 0 && kept?.joinsRequests));
-  const all = addEarlier(earlier, own, excerpt);
+  const found = yield* findEpisodes(
+    chronicle,
+    excerpt,
+    new FinishedEpisodes(earlier.length > 0 && kept?.joinsRequests),
+  );
+  const all = addEarlier(earlier, withStalls(found, chronicle.stalls), excerpt);
   const firstNumber = isWhole ? (kept?.firstNumber ?? 1) : 1;
   const excess = Math.max(0, all.length - MAX_EPISODES);
   const context = { ...excerpt, endIndex: excerpt.firstIndex + excerpt.events.length, isOngoing: false };

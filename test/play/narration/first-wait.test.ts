@@ -31,7 +31,9 @@ it('that outage counts beside a later one', () => {
 });
 
 it.each(['kill 3', 'isolate 1; heal'])('“%s” before the first commit is not an outage', (steps) => {
-  expect(tellOutages(`${ELECTED}; ${steps}; wait 300ms`)).toMatch(/^The first leader .* After that, there was no outage\.$/);
+  expect(tellOutages(`${ELECTED}; ${steps}; wait 300ms`)).toMatch(
+    /^The first leader .* After that, there was no outage\.$/,
+  );
 });
 
 it('the election that replaces such a leader is not listed as the first', () => {

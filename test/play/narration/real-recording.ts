@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { type KvCommand, type Operation } from '../../../src/core/kv/command.ts';
+import type { KvCommand, Operation } from '../../../src/core/kv/command.ts';
 import { KvStateMachine } from '../../../src/core/kv/state-machine.ts';
 import { configurationOf, type Entry, type NodeId } from '../../../src/core/raft/types.ts';
 import { defaultRunConfig } from '../../../src/core/run/run.ts';

@@ -2,7 +2,8 @@ import { parseCommand } from '../../kv/parse-command.ts';
 import { isClientActor } from '../../run/client-actor.ts';
 import type { World } from '../../run/world.ts';
 import type { EventBody, TimelineEvent } from '../events/event.ts';
-import { addStall, advanceWait, hasLapsed, MAX_STALLS, stallOf, type StallRecord } from './stalls.ts';
+import { MAX_STALLS, type StallRecord } from './stall-record.ts';
+import { addStall, advanceWait, hasLapsed, stallOf } from './stalls.ts';
 import { type Draft, type Mutable, own } from './view.ts';
 
 // A stall is measured from the requests alone, so that it shows every fault, also one under which the leader keeps its majority.

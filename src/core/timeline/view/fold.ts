@@ -23,7 +23,7 @@ import { noTermHues } from './term-hues.ts';
 import { changeWorld, initialWorld, withoutMachine, type World } from '../../run/world.ts';
 import { foldOutages } from './fold-outages.ts';
 import { foldStalls } from './fold-stalls.ts';
-import { noStalls } from './stalls.ts';
+import { noStalls } from './stall-record.ts';
 import { foldContact } from './contact.ts';
 import { continuesMove } from '../../run/waiting.ts';
 import { foldFormerSides } from './former-sides.ts';

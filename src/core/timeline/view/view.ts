@@ -14,7 +14,7 @@ import {
   type Sighting,
 } from '../events/outage-types.ts';
 import type { AppliedEntries } from './fold-applied.ts';
-import type { StallRecord } from './stalls.ts';
+import type { StallRecord } from './stall-record.ts';
 import type { TermHues } from './term-hues.ts';
 import type { World } from '../../run/world.ts';
 import type { SabotageName } from '../../raft/rules.ts';

@@ -1,5 +1,5 @@
 import { firstWhere } from '../../../core/base/first-where.ts';
-import { STALL_US } from '../../../core/timeline/view/stalls.ts';
+import { STALL_US } from '../../../core/timeline/view/stall-record.ts';
 import { wordsOf } from './action-titles.ts';
 import type { Episode } from './episodes.ts';
 import type { NotedStall } from './stall-writer.ts';

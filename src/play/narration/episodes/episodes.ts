@@ -7,7 +7,6 @@ import { joinNoted, type ToldAction } from './action-titles.ts';
 import type { Chronicle, NotedRequest } from './chronicle.ts';
 import type { Stretch } from './stretches.ts';
 import type { Outage } from './outage-writer.ts';
-import { withStalls } from './episode-stalls.ts';
 import type { NotedStall } from './stall-writer.ts';
 import type { Cut } from './cut.ts';
 import type { ConnectionChange } from './lost-connections.ts';
@@ -46,7 +45,7 @@ export interface Episode {
   readonly otherWrites: OtherWrites;
   /** Those that overlap the episode. */
   readonly outages: readonly Outage[];
-  /** Those that begin in it. See {@link withStalls}. */
+  /** Those that begin in it. `withStalls` adds them. */
   readonly stalls: readonly NotedStall[];
   readonly hasBlindSpot: boolean;
 }
@@ -100,7 +99,7 @@ export function* findEpisodes(
     const next = cuts[place + 1];
     const own = { ...chronicle, requests: requests[place] ?? [] };
     const episode = episodeOf(own, cut, next ?? end, excerpt.violations);
-    if (next === undefined) return withStalls([...finished.all, episode], chronicle.stalls);
+    if (next === undefined) return [...finished.all, episode];
     finished.add(episode);
     yield '';
   }

@@ -3,7 +3,8 @@ import { isLinkCut } from '../../../core/run/links.ts';
 import type { World } from '../../../core/run/world.ts';
 import { presentConfiguration, workingLeader } from '../../../core/timeline/view/membership.ts';
 import { isQuorum, tally } from '../../../core/timeline/view/quorum.ts';
-import { findCoveredUs, type Period, type Stall, STALL_US } from '../../../core/timeline/view/stalls.ts';
+import { type Period, type Stall, STALL_US } from '../../../core/timeline/view/stall-record.ts';
+import { findCoveredUs } from '../../../core/timeline/view/stalls.ts';
 import { outagesIn, type View } from '../../../core/timeline/view/view.ts';
 
 /**

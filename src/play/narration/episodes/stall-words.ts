@@ -1,6 +1,6 @@
 import { countOf, durationOf, listed, pluralize } from '../../../core/base/text.ts';
 import type { Excerpt } from '../../../core/timeline/export/excerpt.ts';
-import type { Stall } from '../../../core/timeline/view/stalls.ts';
+import type { Stall } from '../../../core/timeline/view/stall-record.ts';
 import { listNodes, reportMoment } from '../names/report-names.ts';
 import type { LastingFault } from './faults-in-force.ts';
 import type { StallCause } from './stall-causes.ts';
@@ -54,8 +54,14 @@ export function tellEpisodeStalls(stalls: readonly NotedStall[], source: Source)
   const longest = findLongestStall(stalls);
   if (longest === undefined) return undefined;
   const { cause, faults } = longest;
-  const background = cause === undefined ? tellFaultsInForce(faults, source) : tellCause(cause, source);
+  const background = cause ? tellCause(cause, source) : (tellFaultsInForce(faults, source) ?? tellLateAnswer(longest));
   return joinSentences(tellStall(longest), background, countOthers(stalls, longest));
+}
+
+/** The client of a real cluster is the page itself, which can be too busy to take an answer. */
+function tellLateAnswer({ committedUs }: NotedStall): string | undefined {
+  if (committedUs === undefined) return undefined;
+  return `The cluster had committed one at ${reportMoment(committedUs)}, but its client did not have the answer.`;
 }
 
 function joinSentences(...sentences: readonly (string | undefined)[]): string {

@@ -1,16 +1,10 @@
 import { readTimeoutClause } from '../../../core/kv/attempt-reasons.ts';
 import type { NodeId } from '../../../core/raft/types.ts';
 import type { RunConfig } from '../../../core/run/run.ts';
-import type { EventBody } from '../../../core/timeline/events/event.ts';
+import { type EventBody, timeOf } from '../../../core/timeline/events/event.ts';
 import type { Row } from '../../../core/timeline/export/excerpt.ts';
-import {
-  findLastStall,
-  hasLapsed,
-  isToldStall,
-  type Period,
-  type Stall,
-  STALL_US,
-} from '../../../core/timeline/view/stalls.ts';
+import { type Period, type Stall, STALL_US } from '../../../core/timeline/view/stall-record.ts';
+import { findLastStall, hasLapsed, isToldStall } from '../../../core/timeline/view/stalls.ts';
 import type { View } from '../../../core/timeline/view/view.ts';
 import { type LastingFault, listFaultsInForce, type TimedWorld } from './faults-in-force.ts';
 import { findStallCause, type StallCause } from './stall-causes.ts';
@@ -21,6 +15,8 @@ export interface NotedStall extends Stall {
   readonly cause: StallCause | undefined;
   /** Those that were in force at any time of it. */
   readonly faults: readonly LastingFault[];
+  /** When the cluster first committed a write in it, if that was a second or more before its end. */
+  readonly committedUs: number | undefined;
 }
 
 /** A disk write or an attempt counts towards the cause of a stall from this length on. A busy disk has many short writes. */
@@ -47,6 +43,9 @@ export class StallWriter {
   readonly #writingSinceUs = new Map<NodeId, number>();
   /** The last attempt at each open write. */
   readonly #attempts = new Map<string, { readonly node: NodeId; readonly atUs: number } | undefined>();
+  /** When the first node applied each recent write, and the index of the last. */
+  readonly #commitsUs: number[] = [];
+  #appliedIndex: number;
   /** How many of the view's stalls had ended at the last look. */
   #endedCount: number;
   #nextLookUs = 0;
@@ -57,6 +56,7 @@ export class StallWriter {
     this.#config = config;
     this.#fromUs = fromUs;
     this.#worlds = [{ fromUs, world: before.world }];
+    this.#appliedIndex = before.applied?.last.index ?? 0;
     this.#endedCount = before.stalls.totals.count;
     for (const { id, diskWrite } of Object.values(before.nodes)) {
       if (diskWrite !== undefined) this.#writingSinceUs.set(id, diskWrite.startedUs);
@@ -76,6 +76,11 @@ export class StallWriter {
       case 'durable':
         addLongWait(this.#slowWrites, actor, this.#writingSinceUs.get(actor) ?? atUs, atUs);
         this.#writingSinceUs.delete(actor);
+        return;
+      case 'applied':
+        if (event.change === undefined || event.entry.index <= this.#appliedIndex) return;
+        this.#appliedIndex = event.entry.index;
+        if (this.#attempts.size > 0) this.#commitsUs.push(timeOf(row.event));
         return;
       case 'request-attempted':
         return this.#noteAttempt(row, event);
@@ -121,6 +126,7 @@ export class StallWriter {
     const neededFromUs = wait === undefined || hasLapsed(wait, atUs) ? atUs : wait.fromUs;
     this.#nextLookUs = neededFromUs + LOOK_EVERY_US;
     while ((this.#worlds[1]?.fromUs ?? Infinity) <= neededFromUs) this.#worlds.shift();
+    takeWhere(this.#commitsUs, (commitUs) => commitUs <= neededFromUs);
     for (const periods of [...this.#slowWrites.values(), ...this.#timeouts.values()]) {
       while ((periods[0]?.toUs ?? Infinity) <= neededFromUs) periods.shift();
     }
@@ -153,6 +159,7 @@ export class StallWriter {
       ...stall,
       cause: findStallCause(stall, { view, worlds, slowWrites, timeouts: this.#timeouts }),
       faults: listFaultsInForce(during, this.#config),
+      committedUs: this.#commitsUs.find((commitUs) => commitUs > fromUs && commitUs <= toUs - STALL_US),
     };
   }
 }

@@ -93,13 +93,15 @@ function describeState(narrated: Narrated): HeadlineText {
   );
 }
 
-/** The usual line would suggest that all is well. During an outage, that line already tells the wait. */
+/** The usual headline would suggest that all is well. During an outage, it already tells the wait. */
 function withStall(text: HeadlineText, { view, nowUs }: ViewContext): HeadlineText {
   const stall = findLastingStall(view, nowUs);
   if (stall === undefined || view.leadership.state !== 'leader' || view.world.byHand === true) return text;
   if (outagesIn(view, Infinity).some(({ toUs }) => toUs === Infinity)) return text;
   const runningTime = momentOf(nowUs - stall.fromUs, 1);
-  return { ...text, detail: `No write has been acknowledged for ${runningTime}.`, runningTime };
+  // A low stage shows only the title. That of a problem says more than this one.
+  const title = text.isBroken ? text.title : 'Writes have stalled';
+  return { ...text, title, detail: `No write has been acknowledged for ${runningTime}.`, runningTime };
 }
 
 function describeLeader(

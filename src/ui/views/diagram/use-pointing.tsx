@@ -131,7 +131,7 @@ function explainPlace(whole: Timeline, canvas: DiagramCanvas, x: number, y: numb
         </span>
       )}
       {stall !== undefined && (
-        <span>{`No write is acknowledged from ${secondsOf(stall.fromUs)} to ${secondsOf(stall.toUs)} s.`}</span>
+        <span>{`A stall: no write is acknowledged from ${secondsOf(stall.fromUs)} to ${secondsOf(stall.toUs)} s.`}</span>
       )}
       {atUs < canvas.heldFromUs && <span className="note">The page no longer holds the events of this moment.</span>}
       {/* The cost is a long text, so only the rule of the outage above the lanes has it. */}

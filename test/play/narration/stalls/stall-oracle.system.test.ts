@@ -59,7 +59,7 @@ function drawLoadedRun(seed: number): Run {
       : value;
   const actions = run.actions
     .filter(({ atUs, action }) => action.type !== 'set-load' && atUs < 2.5 * SECOND_US)
-    .map(({ atUs, action }) => ({ atUs: 4 * atUs, action: JSON.parse(JSON.stringify(action, stretch)) }));
+    .map(({ atUs, action }) => ({ atUs: 4 * atUs, action: JSON.parse(JSON.stringify(action, stretch)) as Action }));
   const all = [startLoad(seed), ...actions, ...drawGreyFault(seed, run)].sort((one, other) => one.atUs - other.atUs);
   return { ...run, actions: all, untilUs: 12 * SECOND_US };
 }

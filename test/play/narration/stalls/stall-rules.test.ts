@@ -4,7 +4,8 @@ import type { Run } from '../../../../src/core/run/run.ts';
 import { recordRun } from '../../../../src/core/sim/simulator.ts';
 import { Timeline } from '../../../../src/core/timeline/timeline.ts';
 import { fold, initialView } from '../../../../src/core/timeline/view/fold.ts';
-import { MAX_STALLS, stallsIn, totalStalls } from '../../../../src/core/timeline/view/stalls.ts';
+import { MAX_STALLS } from '../../../../src/core/timeline/view/stall-record.ts';
+import { stallsIn, totalStalls } from '../../../../src/core/timeline/view/stalls.ts';
 import { statusOf } from '../../../../src/play/control/cluster-status.ts';
 import { headlineOf } from '../../../../src/play/narration/moment/headline.ts';
 import { narratedOf, narrateEvents } from '../../../support/narrated.ts';
@@ -102,6 +103,15 @@ describe('On a real cluster', () => {
     expect(tell('n1')).toEqual([stalled]);
   });
 
+  it('an episode says so if the cluster had committed a write whose answer was late', () => {
+    const page = attach();
+    const command = page.submit(set('x', '1'));
+    const index = page.wait(0.03).commit(command);
+    expect(listStallSentences(page.wait(2).answer(command, index).createReport())).toEqual([
+      '2. Writes stalled at 1.10 s: none was acknowledged for 2.03 s. The cluster had committed one at 1.13 s, but its client did not have the answer.',
+    ]);
+  });
+
   it('the status has the last 400 stalls, and the totals and the report count all', () => {
     const page = attach();
     for (let count = 0; count < MAX_STALLS + 5; count += 1) {
@@ -117,17 +127,18 @@ describe('On a real cluster', () => {
 });
 
 describe('The stage', () => {
-  const detailAt = (atMs: number, steps: readonly Step[]) => {
+  const headlineAt = (atMs: number, steps: readonly Step[]) => {
     const run = runOf(atMs, steps);
-    return headlineOf(narrateEvents(recordRun(run), run.config, run.untilUs)).detail;
+    const { title, detail } = headlineOf(narrateEvents(recordRun(run), run.config, run.untilUs));
+    return `${title}: ${detail}`;
   };
 
   it('says for how long no write has been acknowledged, while a stall lasts', () => {
     const steps = [slowDisks(60_000), write(1_000)];
-    expect(detailAt(1_900, steps)).toMatch(/^Term 1/);
-    expect(detailAt(3_500, steps)).toBe('No write has been acknowledged for 2.5 s.');
-    expect(detailAt(5_500, steps)).toBe('No write has been acknowledged for 4.5 s.');
-    expect(detailAt(6_100, steps)).toMatch(/^Term 1/);
+    expect(headlineAt(1_900, steps)).toMatch(/^n2 is the leader: Term 1/);
+    expect(headlineAt(3_500, steps)).toBe('Writes have stalled: No write has been acknowledged for 2.5 s.');
+    expect(headlineAt(5_500, steps)).toBe('Writes have stalled: No write has been acknowledged for 4.5 s.');
+    expect(headlineAt(6_100, steps)).toMatch(/^n2 is the leader: Term 1/);
   });
 
   it('tells only the outage during one, and after one that explains the stall', () => {
