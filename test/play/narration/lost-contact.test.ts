@@ -134,6 +134,22 @@ describe('A page that does not reach all nodes', () => {
     expect(headlineOf(seen).detail).toBe('This device may be offline.');
   });
 
+  it('does not blame this device in a recording that ends without contact', () => {
+    const seen = watch(play('wait 100ms'), ['n1', 'n2', 'n3']);
+    const file = {
+      name: '',
+      format: '',
+      names: {},
+      isPartial: false,
+      origin: 'real',
+      invariants: ['election-safety'],
+    } as const;
+    const { real: _, ...clock } = seen.clock;
+    const recording = { ...seen, clock: { ...clock, file } };
+    expect(headlineOf(recording).detail).toBe('The page that recorded this had lost contact with it.');
+    expect(captionOf(recording).text).toBe('The recording does not show what the cluster did in this time.');
+  });
+
   it('counts no outage between a new connection and the first report', () => {
     const nodes = ['n1', 'n2', 'n3'];
     const { view, shownUs } = act(

@@ -69,6 +69,9 @@ export function captionOf(narrated: Narrated, unreadIndex = Infinity): CaptionTe
     const lost = 'No running node knows the members, because its disk is new.';
     return { text: hasLostMembers(view) ? lost : 'The nodes start, and read their disks.', why: [] };
   }
+  if (problem?.type === 'offline' && narrated.clock.file !== undefined) {
+    return { text: 'The recording does not show what the cluster did in this time.', why: [] };
+  }
   const unheard = findUnheardLeader(narrated);
   if (unheard !== undefined) {
     return { text: `This page does not hear ${now.name(unheard)}, so its role is unknown.`, why: [] };

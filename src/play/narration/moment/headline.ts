@@ -68,6 +68,9 @@ function describeState(narrated: Narrated): HeadlineText {
     return say('No news from the cluster', 'It runs another version. Reload this page.');
   }
   if (isAway(view.absence)) return say('The page was away', 'It recorded nothing in this time.');
+  if (problem?.type === 'offline' && clock.file !== undefined) {
+    return say('No news from the cluster', 'The page that recorded this had lost contact with it.');
+  }
   if (isReconnecting(narrated, problem)) return say('Reconnecting', 'This page tries each node again.');
   const name = namesIn(clock.real?.hosted, (clock.real ?? clock.file)?.deviceNames);
   const unheard = findUnheardLeader(narrated);

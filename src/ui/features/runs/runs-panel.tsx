@@ -4,6 +4,7 @@ import { type ReactNode, useCallback, useEffect, useState } from 'react';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import { NO_PROGRAM_RUN } from '../../../exam/browser/program-limits.ts';
 import type { ListedRun } from '../../../play/control/run/run-list.ts';
+import { isHostedPage } from '../../../play/control/remote/served-page.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { lazyPart } from '../../state/lazy-part.tsx';
 import { openSavedRun } from '../../state/runs/open-saved.ts';
@@ -98,7 +99,8 @@ function Advice({ runCount }: { readonly runCount: number }) {
   const advice = usePlayground(({ clock, challenge }) => {
     if (clock.program !== undefined) return NO_PROGRAM_RUN;
     if (clusters.isAttached) {
-      return 'An entry opens beside the real cluster, which keeps running. The timeline of an open page is listed once that page is closed.';
+      const own = isHostedPage() ? 'lesson' : 'recording';
+      return `The current ${own} is not listed here, because it continues in Timeline. An entry opens beside the real cluster, which keeps running.`;
     }
     if (challenge !== undefined) {
       return 'A challenge keeps your solution with the fewest moves, and your last unsolved attempt.';
