@@ -16,7 +16,7 @@ export function RecordingEntries({ recordings, unreadable, problem, refresh }: R
   const shownId = usePlayground(findShownRecording);
   const [failure, setFailure] = useState<string>();
   const [openingId, setOpeningId] = useState<string>();
-  const [deleted, setDeleted] = useState<{ readonly name: string; readonly restore: () => Promise<void> }>();
+  const [deleted, setDeleted] = useState<{ readonly sentence: string; readonly restore: () => Promise<void> }>();
   const change = (work: (list: RecordingList) => Promise<unknown>): Promise<void> => {
     setFailure(undefined);
     return loadRecordings()
@@ -31,10 +31,18 @@ export function RecordingEntries({ recordings, unreadable, problem, refresh }: R
       if (isShown && isForExport) page.actions.show('export-events');
     }).then(() => setOpeningId((id) => (id === recording.id ? undefined : id)));
   };
-  const remove = (recording: ListedRecording): void =>
-    void change(async (list) =>
-      setDeleted({ name: nameRecording(recording), restore: await list.delete(recording.id) }),
-    );
+  const remove = (ids: readonly string[], tell: (count: number) => string): void =>
+    void change(async (list) => {
+      const restores: (() => Promise<void>)[] = [];
+      const restore = async (): Promise<void> => void (await Promise.all(restores.map((one) => one())));
+      // If one fails, those before it can still be undone.
+      for (const id of ids) {
+        restores.push(await list.delete(id));
+        setDeleted({ sentence: tell(restores.length), restore });
+      }
+    });
+  const tellUnreadable = (count: number): string =>
+    `${pluralize(count, 'unreadable recording')} ${count === 1 ? 'is' : 'are'} deleted.`;
   return (
     <>
       {(failure ?? problem) !== undefined && (
@@ -44,7 +52,7 @@ export function RecordingEntries({ recordings, unreadable, problem, refresh }: R
       )}
       {deleted !== undefined && (
         <p role="status">
-          {`“${deleted.name}” is deleted. `}
+          {`${deleted.sentence} `}
           <Button look="link" onClick={() => void change(() => deleted.restore().then(() => setDeleted(undefined)))}>
             Undo
           </Button>
@@ -59,7 +67,7 @@ export function RecordingEntries({ recordings, unreadable, problem, refresh }: R
                 isShown={recording.id === shownId}
                 isOpening={recording.id === openingId}
                 onOpen={(isForExport) => open(recording, isForExport)}
-                onDelete={() => remove(recording)}
+                onDelete={() => remove([recording.id], () => `“${nameRecording(recording)}” is deleted.`)}
               />
             </li>
           ))}
@@ -68,10 +76,7 @@ export function RecordingEntries({ recordings, unreadable, problem, refresh }: R
       {unreadable.length > 0 && (
         <p>
           {`${pluralize(unreadable.length, 'recording')} cannot be read with the invitations that this browser knows. `}
-          <Button
-            look="link"
-            onClick={() => void change((list) => Promise.all(unreadable.map((id) => list.delete(id))))}
-          >
+          <Button look="link" onClick={() => remove(unreadable, tellUnreadable)}>
             Delete
           </Button>
         </p>
