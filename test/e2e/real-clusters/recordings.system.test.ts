@@ -128,6 +128,50 @@ it('a lesson of three machines is exported with their names from the host alone,
   expect(['set x to lesson', 'lab-07', 'lab-12'].filter((words) => !report.includes(words))).toEqual([]);
 });
 
+it('a guest’s browser lists its lesson for 30 days, and no longer once it has another invitation', async () => {
+  const room = await host('--nodes', '3');
+  const { page: lesson, context } = await openCalmPlayground({ path: room.invitation });
+  await lesson.getByRole('button', { name: 'Only watch' }).click();
+  await writeUntilCommitted(lesson, 'private');
+  await waitUntilStored(lesson);
+  await lesson.close();
+  const later = { context, initScript: moveClocks(2 * HOUR_MS) };
+  const { page: returned } = await openCalmPlayground({ ...later, path: room.invitation });
+  expect(await (await showEntries(returned)).allInnerTexts()).toEqual([expect.stringMatching(/expires on/)]);
+  await returned.getByText('The current lesson is not listed here, because it continues in Timeline.').waitFor();
+  await returned.close();
+
+  await room.stop('lectern');
+  await room.host('--nodes', '3', '--new');
+  const { page } = await openCalmPlayground({ ...later, path: room.invitation });
+  await expect.poll(() => page.evaluate(() => localStorage.getItem('whitewater.recording-keys'))).toBe('');
+  expect(await page.getByText('Recording of').count()).toBe(0);
+  await context.close();
+});
+
+it('Undo restores the recordings that were deleted as unreadable', async () => {
+  const room = await host('--nodes', '3');
+  const { page, context } = await openCalmPlayground({ path: room.hostPage });
+  await waitUntilStored(page);
+  await page.evaluate(`new Promise((resolve) => {
+    indexedDB.open('whitewater/recordings').onsuccess = ({ target: { result: database } }) => {
+      const records = database.transaction('recordings', 'readwrite').objectStore('recordings');
+      const head = { version: 1, savedMs: 0, isKept: true, sealed: new Uint8Array(64) };
+      records.put(head, 'head/one');
+      records.put(head, 'head/other').onsuccess = resolve;
+      database.close();
+    };
+  })`);
+  await page.reload();
+  await page.getByRole('tab', { name: 'Runs' }).click();
+  const runs = page.locator('section.runs');
+  await runs.getByText('2 recordings cannot be read').getByRole('button', { name: 'Delete' }).click();
+  await runs.getByText('cannot be read').waitFor({ state: 'detached' });
+  await runs.getByText('2 unreadable recordings are deleted.').getByRole('button', { name: 'Undo' }).click();
+  await runs.getByText('2 recordings cannot be read').waitFor();
+  await context.close();
+});
+
 it('a timeline keeps the length of a sleep, goes on when the clock is set back, and names what the browser deletes', async () => {
   const { command, pages } = await startCluster(3, ['--faults']);
   onTestFinished(async () => void (await command.end()));
@@ -164,6 +208,6 @@ it('a timeline keeps the length of a sleep, goes on when the clock is set back, 
   await page.reload();
   await page.getByText('The browser has lost a part of this timeline.').waitFor();
   expect(await listWrites(page)).toEqual(['late']);
-  expect(await saveExport(page, 'markdown')).toMatch(/For 7\d{3}\.\d+ s, the page heard too few nodes/);
+  expect(await saveExport(page, 'markdown')).toMatch(/For 2 h \d min, the page heard too few nodes/);
   await context.close();
 });

@@ -6,12 +6,9 @@ import { readItem, writeItem } from '../browser/web-storage.ts';
 import { ClusterError } from '../cluster-error.ts';
 import type { SeatMemory } from './hosted-attachment.ts';
 import type { HostedAccess } from './hosted-link.ts';
-import { INVITATION_KEY } from './recording/page-secrets.ts';
+import { hasHostSecret, HOST_SECRET_KEY, INVITATION_KEY } from './recording/page-secrets.ts';
 import { keepKeysBefore } from './recording/recording-keys.ts';
 import { OPENED_INVITATION_KEY } from './served-page.ts';
-
-/** In local storage, beside the invitation. */
-const HOST_SECRET_KEY = 'whitewater.host-secret';
 
 const USED_LINK =
   'This link to the host’s page is used or has expired. Start whitewater host again to get a new one, or reload to go on as a guest.';
@@ -24,8 +21,8 @@ export async function findHostedAccess(): Promise<HostedAccess> {
   const opened = readItem('sessionStorage', OPENED_INVITATION_KEY) ?? '';
   if (opened === '') return readHostedAccess();
   const invitation = parseInvitation(`${location.host}/${opened}`);
-  if ('secret' in invitation) storeInvitation(invitation.secret);
   const offered = /&host=(\w{1,128})/.exec(opened)?.[1];
+  if ('secret' in invitation) storeInvitation(invitation.secret, offered !== undefined || hasHostSecret());
   const isUsed = 'secret' in invitation && offered !== undefined && !(await takeHostSecret(offered));
   writeItem('sessionStorage', OPENED_INVITATION_KEY, '');
   if ('error' in invitation) throw new ClusterError(invitation.error);
@@ -33,8 +30,8 @@ export async function findHostedAccess(): Promise<HostedAccess> {
   return readHostedAccess();
 }
 
-function storeInvitation(secret: string): void {
-  keepKeysBefore(secret);
+function storeInvitation(secret: string, isHost: boolean): void {
+  keepKeysBefore(secret, isHost);
   writeItem('localStorage', INVITATION_KEY, secret);
 }
 
@@ -73,7 +70,7 @@ const START_INTERVAL_MS = 500;
 
 /** Stores the secrets of a cluster that the host is starting, and waits for it. Rejects with a {@link ClusterError}. */
 export async function enterNewCluster({ secret, hostSecret }: v.InferOutput<typeof startedOverSchema>): Promise<void> {
-  storeInvitation(secret);
+  storeInvitation(secret, true);
   writeItem('localStorage', HOST_SECRET_KEY, hostSecret);
   for (let attempt = 1; attempt <= START_ATTEMPTS; attempt += 1) {
     await new Promise((resolve) => setTimeout(resolve, START_INTERVAL_MS));

@@ -5,7 +5,7 @@ import type { IndexedEvent } from '../../../../core/timeline/archive/heartbeat-f
 import { targetOf } from '../../../../core/timeline/events/event-merge.ts';
 import type { EventBody, TimelineEvent } from '../../../../core/timeline/events/event.ts';
 import { type Absence, followAbsence, isAwaited } from '../../../../core/timeline/view/absence.ts';
-import type { PartRange, RecordingHead } from './recording-format.ts';
+import type { PartRange } from './recording-format.ts';
 
 export const HAS_HOLE =
   'The browser has lost a part of this timeline. It is a blind spot until the nodes report their whole state again.';
@@ -14,30 +14,6 @@ const LOST_ANSWER = 'The browser has lost the stored events after it.';
 
 /** The stored parts of a recording by their numbers. Undefined for one that cannot be read. */
 export type OpenedParts = ReadonlyMap<number, readonly IndexedEvent[] | undefined>;
-
-/**
- * Returns the numbers of the parts that the recording should have.
- *
- * A head of 2.0.0 has only the count of its events, and that release left a gap in the numbers for each part of mere heartbeats. If the
- * count is right, or an unreadable part explains it, no gap is a loss. Otherwise each gap at which events are missing can be one.
- */
-export function listExpectedParts(head: RecordingHead, parts: OpenedParts): readonly PartRange[] {
-  if (head.partRanges !== undefined) return head.partRanges;
-  const all = [...parts.values()];
-  const isExplained = all.includes(undefined) || all.reduce((sum, part) => sum + (part?.length ?? 0), 0) >= head.count;
-  const indexes = new Set(isExplained ? [] : all.flatMap((part) => part?.map(({ index }) => index) ?? []));
-  const ranges: [number, number][] = [];
-  let nextIndex = 0;
-  for (let number = 0; number < head.nextPart; number += 1) {
-    const part = parts.get(number);
-    if (part !== undefined) nextIndex = findLastIndex(part) + 1;
-    if (!parts.has(number) && (isExplained || indexes.has(nextIndex) || nextIndex === head.nextIndex)) continue;
-    const last = ranges.at(-1);
-    if (last?.[1] === number) last[1] += 1;
-    else ranges.push([number, number + 1]);
-  }
-  return ranges;
-}
 
 /** Returns the index of the last event before each hole, or -1 for a hole at the start. */
 export function findHoles(expected: readonly PartRange[], parts: OpenedParts): ReadonlySet<number> {
@@ -53,7 +29,7 @@ export function findHoles(expected: readonly PartRange[], parts: OpenedParts): R
   return holes;
 }
 
-function findLastIndex(part: readonly IndexedEvent[]): number {
+export function findLastIndex(part: readonly IndexedEvent[]): number {
   return part.reduce((last, { index }) => Math.max(last, index), -1);
 }
 

@@ -5,6 +5,8 @@ import { TOKEN_PREFIX } from '../served-page.ts';
 
 /** In local storage, so that a closed tab returns through the bare address. */
 export const INVITATION_KEY = 'whitewater.invitation';
+/** In local storage, beside the invitation. */
+export const HOST_SECRET_KEY = 'whitewater.host-secret';
 /** In local storage: the keys of the recordings of replaced invitations, in hex, with a space between two. */
 const KEPT_KEYS_KEY = 'whitewater.recording-keys';
 
@@ -13,6 +15,11 @@ const used = { invitations: new Set<string>(), tokens: new Set<string>() };
 
 export function noteUsedSecret(secret: string, isInvitation: boolean): void {
   (isInvitation ? used.invitations : used.tokens).add(secret);
+}
+
+/** The secret need not be valid, and the server is not asked, because a new cluster refuses the secret of the last one. */
+export function hasHostSecret(): boolean {
+  return (readItem('localStorage', HOST_SECRET_KEY) ?? '') !== '';
 }
 
 export function listInvitations(): readonly string[] {

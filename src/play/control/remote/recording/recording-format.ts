@@ -20,7 +20,7 @@ export const RECORDING_VERSION = 1;
 export interface StoredHead {
   readonly version: number;
   readonly savedMs: number;
-  /** True for a hosted recording with a write or a fault, which never expires. Undefined in a head of 2.0.0. */
+  /** True for the host's recording with a write or a fault, which never expires. Undefined in a head of 2.0.0. */
   readonly isKept?: boolean | undefined;
   readonly sealed: Uint8Array;
 }
@@ -88,10 +88,15 @@ export class RecordingCipher {
     this.#key = hexToBytes(key);
   }
 
-  static readonly derive = (token: string): RecordingCipher =>
-    new RecordingCipher(
-      bytesToHex(hkdf(sha256, utf8ToBytes(token), undefined, utf8ToBytes('whitewater recording'), 32)),
-    );
+  static readonly derive = (token: string): RecordingCipher => RecordingCipher.#derive(token, 'whitewater recording');
+
+  /** The key of a guest's recordings. See `recording-keys.ts`. */
+  static readonly deriveForGuest = (invitation: string): RecordingCipher =>
+    RecordingCipher.#derive(invitation, 'whitewater guest recording');
+
+  static #derive(secret: string, purpose: string): RecordingCipher {
+    return new RecordingCipher(bytesToHex(hkdf(sha256, utf8ToBytes(secret), undefined, utf8ToBytes(purpose), 32)));
+  }
 
   sealHead(head: RecordingHead, isKept: boolean): StoredHead {
     return { version: RECORDING_VERSION, savedMs: Date.now(), isKept, sealed: this.#seal(head) };

@@ -5,10 +5,11 @@ import { RecordedCluster } from '../../files/recorded-cluster.ts';
 import { formatStartDate } from '../../start-date.ts';
 import { findExpiryMs } from './expiry.ts';
 import { HAS_HOLE } from './holes.ts';
-import { RECORDING_VERSION, type StoredHead } from './recording-format.ts';
-import { dropUnusedKeys, keepKey, listHostedCiphers, listOtherCiphers } from './recording-keys.ts';
+import { RECORDING_VERSION, type RecordingCipher, type StoredHead } from './recording-format.ts';
+import { dropUnusedKeys, keepKey, listHostedCiphers, listLastingCiphers, listOtherCiphers } from './recording-keys.ts';
 import type { RecordingStore } from './recording-store.ts';
 import { readRecording } from './restore-recording.ts';
+import { mayStay, openRecording } from './stored-recording.ts';
 
 /** A recording as its head describes it. A head of 2.0.0 has neither the size nor the number of nodes. */
 export interface ListedRecording {
@@ -31,6 +32,10 @@ export interface ListedRecordings {
   readonly unreadable: readonly string[];
 }
 
+function listCiphers(): readonly RecordingCipher[] {
+  return [...listHostedCiphers(), ...listOtherCiphers()];
+}
+
 /** The recordings that this page can decrypt, and that no open page is writing. Each method rejects if the storage fails. */
 export class RecordingList {
   readonly #store: RecordingStore;
@@ -41,20 +46,17 @@ export class RecordingList {
 
   /** Decrypts only the heads. */
   async read(): Promise<ListedRecordings> {
-    const hosted = listHostedCiphers();
-    const ciphers = [...hosted, ...listOtherCiphers()];
+    const ciphers = listCiphers();
     const recordings: ListedRecording[] = [];
     const unreadable: string[] = [];
     const add = async ([id, stored]: readonly [string, StoredHead]): Promise<void> => {
-      const cipher = ciphers.find((one) => one.fits(stored));
-      const head = cipher?.openHead(stored);
+      const head = openRecording(stored, ciphers)?.head;
       if (head === undefined && (stored.isKept !== true || stored.version !== RECORDING_VERSION)) return;
       if (await this.#store.isClaimed(id)) return;
       if (head === undefined) return void unreadable.push(id);
       const { originUs, untilUs: lengthUs, sizeBytes, nodeCount } = head;
-      const mayStay = stored.isKept === undefined && hosted.some((one) => one === cipher);
-      const expiryMs = findExpiryMs(stored);
-      recordings.push({ id, startMs: originUs / 1_000, lengthUs, sizeBytes, nodeCount, expiryMs, mayStay });
+      const fate = { expiryMs: findExpiryMs(stored), mayStay: mayStay(stored) };
+      recordings.push({ id, startMs: originUs / 1_000, lengthUs, sizeBytes, nodeCount, ...fate });
     };
     await Promise.all([...(await this.#store.readHeads())].map(add));
     return { recordings: recordings.sort((one, other) => other.startMs - one.startMs), unreadable };
@@ -64,8 +66,7 @@ export class RecordingList {
   async open(id: string, name: string): Promise<ClusterControl> {
     const stored = (await this.#store.readHeads()).get(id);
     if (stored === undefined) throw new ClusterError('The browser no longer has this recording.');
-    const cipher = [...listHostedCiphers(), ...listOtherCiphers()].find((one) => one.fits(stored));
-    const head = cipher?.openHead(stored);
+    const { cipher, head } = openRecording(stored, listCiphers()) ?? {};
     const restored = cipher && head && (await readRecording(head, await this.#store.readParts(id), cipher));
     if (head === undefined || restored === undefined) throw new ClusterError('This recording cannot be read.');
     const { config, deviceNames } = head;
@@ -87,7 +88,7 @@ export class RecordingList {
   /** Resolves to the function that stores the recording again. It holds the records in memory, so the storage is free at once. */
   async delete(id: string): Promise<() => Promise<void>> {
     const store = this.#store;
-    const hosted = listHostedCiphers();
+    const lasting = listLastingCiphers();
     const [head, parts] = await this.#withClaim(id, async () => {
       const records = [(await store.readHeads()).get(id), await store.readParts(id)] as const;
       await store.delete(id);
@@ -97,7 +98,7 @@ export class RecordingList {
     return async () => {
       if (head === undefined) return;
       await this.#withClaim(id, () => store.write(id, head, parts));
-      const cipher = hosted.find((one) => one.fits(head));
+      const cipher = lasting.find((one) => one.fits(head));
       if (cipher !== undefined) keepKey(cipher);
     };
   }

@@ -2,10 +2,13 @@ import { createNonce } from '../../../../adapter/protocol/attach-protocol.ts';
 import { MAX_ARCHIVED_EVENTS } from '../../../../core/timeline/archive/archive.ts';
 import type { RunConfig } from '../../../../core/run/run.ts';
 import { findExpiryMs } from './expiry.ts';
-import { RecordingCipher, type RecordingHead, type StoredHead } from './recording-format.ts';
+import { hasHostSecret } from './page-secrets.ts';
+import { RecordingCipher, type RecordingHead } from './recording-format.ts';
 import { isSameIdentity } from './recording-identity.ts';
+import { deriveBoth } from './recording-keys.ts';
 import type { RecordingStore } from './recording-store.ts';
 import { readRecording, type RestoredRecording } from './restore-recording.ts';
+import { isKept, type OpenedRecording, openRecording } from './stored-recording.ts';
 
 /** A recording goes on if the page returns within this time. */
 const MAX_ABSENCE_MS = 3_600_000;
@@ -16,8 +19,9 @@ const MAX_WAIT_MS = 10_000;
 export interface ClaimedRecording {
   readonly id: string;
   readonly head: RecordingHead;
-  readonly isHosted: boolean;
-  /** See {@link StoredHead.isKept}. */
+  /** This is the host's browser, which keeps a lesson. */
+  readonly canStay: boolean;
+  /** See `StoredHead.isKept`. */
   readonly isKept: boolean;
   readonly store: RecordingStore;
   readonly cipher: RecordingCipher;
@@ -38,22 +42,23 @@ export type FoundRecording =
   | { readonly type: 'damaged' }
   | { readonly type: 'none' };
 
-interface Candidate {
+interface Candidate extends OpenedRecording {
   readonly id: string;
-  readonly stored: StoredHead;
-  readonly head: RecordingHead;
 }
 
 /** Finds or begins a recording that one token decrypts, and claims it for this page. Each method rejects if the storage fails. */
 export class RecordingOpener {
   readonly #store: RecordingStore;
+  /** The key of a new recording. One that continues keeps its own. */
   readonly #cipher: RecordingCipher;
-  readonly #isHosted: boolean;
+  readonly #ciphers: readonly RecordingCipher[];
+  readonly #canStay: boolean;
 
   constructor(store: RecordingStore, token: string, isHosted: boolean) {
     this.#store = store;
-    this.#cipher = RecordingCipher.derive(token);
-    this.#isHosted = isHosted;
+    this.#canStay = isHosted && hasHostSecret();
+    this.#cipher = isHosted && !this.#canStay ? RecordingCipher.deriveForGuest(token) : RecordingCipher.derive(token);
+    this.#ciphers = isHosted ? deriveBoth(token) : [this.#cipher];
   }
 
   /**
@@ -87,7 +92,7 @@ export class RecordingOpener {
     const release = await this.#claim(id);
     if (release === undefined) throw new Error('Another page has its lock');
     const head = { identity, config, originUs, untilUs: 0, attachments: 0, nextPart: 0, nextIndex: 0, count: 0 };
-    return { ...this.#common, id, head, isKept: false, release };
+    return { ...this.#common, id, head, cipher: this.#cipher, isKept: false, release };
   }
 
   /** Claims a recording that this page has released. Rejects if another page has it, or has written to it since. */
@@ -103,14 +108,14 @@ export class RecordingOpener {
     }
   }
 
-  get #common(): Pick<ClaimedRecording, 'store' | 'cipher' | 'isHosted'> {
-    return { store: this.#store, cipher: this.#cipher, isHosted: this.#isHosted };
+  get #common(): Pick<ClaimedRecording, 'store' | 'canStay'> {
+    return { store: this.#store, canStay: this.#canStay };
   }
 
   async #list(): Promise<readonly Candidate[]> {
     return [...(await withinLimit(this.#store.readHeads()))].flatMap(([id, stored]) => {
-      const head = this.#cipher.openHead(stored);
-      return head === undefined ? [] : { id, stored, head };
+      const opened = openRecording(stored, this.#ciphers);
+      return opened === undefined ? [] : { id, ...opened };
     });
   }
 
@@ -121,15 +126,15 @@ export class RecordingOpener {
       // Its last page can have written to it until now.
       const found = (await this.#list()).find((one) => one.id === id);
       const parts = await withinLimit(this.#store.readParts(id));
-      const restored = found && (await readRecording(found.head, parts, this.#cipher));
+      const restored = found && (await readRecording(found.head, parts, found.cipher));
       if (found === undefined || restored === undefined) {
         release();
         return { type: found === undefined ? 'none' : 'damaged' };
       }
       const sizeBytes = [...parts.values()].reduce((sum, { length }) => sum + length, 0);
       const head = { ...found.head, partRanges: restored.partRanges, sizeBytes };
-      const isKept = found.stored.isKept ?? (this.#isHosted && restored.hasWriteOrFault);
-      const claimed = { ...this.#common, id, head, isKept, release };
+      const stays = await isKept(found.stored, async () => parts);
+      const claimed = { ...this.#common, id, head, cipher: found.cipher, isKept: stays, release };
       return { type: 'continued', claimed, restored, originUs: findOriginUs(found, nowUs()) };
     } catch (error) {
       release();
@@ -153,9 +158,8 @@ export class RecordingOpener {
  * write, plus the absence. An absence is never negative, so the time never goes back.
  */
 function findOriginUs({ stored, head }: Candidate, nowUs: number): number {
-  const { originUs, untilUs, savedUs } = head;
-  const momentUs = savedUs === undefined ? nowUs - originUs : savedUs + (Date.now() - stored.savedMs) * 1_000;
-  return nowUs - Math.max(momentUs, savedUs ?? 0, untilUs + 1);
+  const { untilUs, savedUs } = head;
+  return nowUs - Math.max(savedUs + Math.max(0, Date.now() - stored.savedMs) * 1_000, untilUs + 1);
 }
 
 /** Rejects if the storage does not answer in time. */

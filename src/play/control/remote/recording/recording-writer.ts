@@ -229,7 +229,7 @@ export class RecordingWriter {
       nodeCount: Math.max(head.nodeCount ?? 0, nodeCount),
       deviceNames,
     };
-    const isKept = claimed.isKept || (claimed.isHosted && this.#hasWriteOrFault);
+    const isKept = claimed.isKept || (claimed.canStay && this.#hasWriteOrFault);
     if (store.ownId !== id) store.ownId = id;
     const { hadHead } = await store.write(id, cipher.sealHead(open.head, isKept), sealed);
     if (this.#hasHead && !hadHead && this.#isWhole) {

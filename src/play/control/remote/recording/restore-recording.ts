@@ -5,9 +5,9 @@ import type { Timeline } from '../../../../core/timeline/timeline.ts';
 import { createTimeline } from '../../create-timeline.ts';
 import { huesByNumber } from '../../../../core/timeline/view/term-hues.ts';
 import { finishInSlices } from '../../run/time-slices.ts';
-import { findHoles, listExpectedParts, markHoles } from './holes.ts';
+import { findHoles, markHoles } from './holes.ts';
 import type { PartRange, RecordingCipher, RecordingHead } from './recording-format.ts';
-import { isWriteOrFault } from './write-or-fault.ts';
+import { listExpectedParts } from './stored-recording.ts';
 
 /** The page can draw and answer its nodes after this many events. */
 const EVENTS_PER_STEP = 2_000;
@@ -23,7 +23,6 @@ export interface RestoredRecording {
   readonly partRanges: readonly PartRange[];
   /** True if one of them is missing or damaged. */
   readonly hasHole: boolean;
-  readonly hasWriteOrFault: boolean;
 }
 
 /** Resolves to undefined if no event can be read. The page goes on drawing meanwhile. */
@@ -77,7 +76,6 @@ function* restoreRecording(
     }
     yield undefined;
   }
-  const hasWriteOrFault = all.some(isWriteOrFault);
   const hasHole = holes.size > 0;
-  return { timeline, outages, requestIds: [...requestIds], openRequests, partRanges, hasHole, hasWriteOrFault };
+  return { timeline, outages, requestIds: [...requestIds], openRequests, partRanges, hasHole };
 }

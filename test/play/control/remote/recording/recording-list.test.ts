@@ -1,10 +1,14 @@
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Action } from '../../../../../src/core/run/action.ts';
 import { defaultRunConfig } from '../../../../../src/core/run/run.ts';
 import { Simulator } from '../../../../../src/core/sim/simulator.ts';
 import type { TimelineEvent } from '../../../../../src/core/timeline/events/event.ts';
 import { deleteExpired } from '../../../../../src/play/control/remote/recording/expiry.ts';
-import { INVITATION_KEY, readKeptKeys } from '../../../../../src/play/control/remote/recording/page-secrets.ts';
+import {
+  HOST_SECRET_KEY,
+  INVITATION_KEY,
+  readKeptKeys,
+} from '../../../../../src/play/control/remote/recording/page-secrets.ts';
 import { RecordingWriter } from '../../../../../src/play/control/remote/recording/recording-writer.ts';
 import { RecordingCipher } from '../../../../../src/play/control/remote/recording/recording-format.ts';
 import { keepKeysBefore } from '../../../../../src/play/control/remote/recording/recording-keys.ts';
@@ -37,7 +41,7 @@ beforeEach(() => {
   vi.useFakeTimers({ toFake: ['Date'] });
   browser = new MemoryRecordings();
   list = new RecordingList(browser.openPage());
-  items = stubStorage().set(INVITATION_KEY, INVITATION);
+  items = stubStorage().set(INVITATION_KEY, INVITATION).set(HOST_SECRET_KEY, 'valid or not');
 });
 afterEach(() => {
   vi.useRealTimers();
@@ -112,7 +116,7 @@ it('the list decrypts no events, and leaves out a recording that an open page wr
 
 it('the key of a replaced invitation stays until its last recording is deleted, and returns with Undo', async () => {
   const [first, second] = [await record(kill), await record(kill)];
-  keepKeysBefore('the next one');
+  keepKeysBefore('the next one', true);
   items.set(INVITATION_KEY, 'the next one');
   expect(JSON.stringify([...items])).not.toContain(INVITATION);
   const { clock } = await (await list.open(first, 'Lesson')).status();
@@ -128,9 +132,78 @@ it('the key of a replaced invitation stays until its last recording is deleted, 
 
 it('a kept key goes when its last recording expires', async () => {
   await record(join);
-  keepKeysBefore('the next one');
+  keepKeysBefore('the next one', true);
   await cleanUpAfter(29);
   expect(readKeptKeys()).toHaveLength(1);
   await cleanUpAfter(2);
   expect(readKeptKeys()).toEqual([]);
+});
+
+it('a recording that its page has written to since it was listed does not expire', async () => {
+  const id = await record(join);
+  vi.setSystemTime(Date.now() + 31 * DAY_MS);
+  const page = browser.openPage();
+  const stored = browser.stored.get(id) ?? expect.unreachable();
+  await deleteExpired({
+    ...page,
+    claim: (claimed) => {
+      stored.head = { ...stored.head, savedMs: Date.now() };
+      return page.claim(claimed);
+    },
+  });
+  expect([...browser.stored.keys()]).toEqual([id]);
+});
+
+describe('The browser of a guest', () => {
+  const listIds = async (): Promise<readonly string[]> => (await list.read()).recordings.map(({ id }) => id);
+  const openNext = (isHost = false): void => {
+    keepKeysBefore('the next one', isHost);
+    items.set(INVITATION_KEY, 'the next one');
+  };
+  const recordAsGuest = (): Promise<string> => {
+    items.delete(HOST_SECRET_KEY);
+    return record(kill);
+  };
+
+  it('keeps a lesson for 30 days', async () => {
+    const id = await recordAsGuest();
+    expect(await listIds()).toEqual([id]);
+    expect(await cleanUpAfter(29)).toEqual([id]);
+    expect(await cleanUpAfter(2)).toEqual([]);
+  });
+
+  it('has no key for a lesson after the next invitation, also if it was deleted and restored', async () => {
+    const id = await recordAsGuest();
+    await (
+      await list.delete(id)
+    )();
+    openNext();
+    expect(await list.read()).toEqual({ recordings: [], unreadable: [] });
+    await expect(list.open(id, 'Lesson')).rejects.toThrow('cannot be read');
+    await cleanUpAfter(0);
+    expect(readKeptKeys()).toEqual([]);
+  });
+
+  it('keeps a lesson of 2.1.0 and its key, which opens no later lesson of the same invitation', async () => {
+    // Until then, a guest recorded as the host does.
+    const old = await record(kill);
+    await recordAsGuest();
+    openNext();
+    expect(await listIds()).toEqual([old]);
+    expect(await cleanUpAfter(1_000)).toEqual([old]);
+    expect(await listIds()).toEqual([old]);
+  });
+
+  it('keeps the key if it turns out to be that of the host', async () => {
+    const id = await recordAsGuest();
+    items.set(HOST_SECRET_KEY, 'valid or not');
+    const found = await new RecordingOpener(browser.openPage(), INVITATION, true).find(
+      'cluster',
+      () => Date.now() * 1e3,
+    );
+    expect(found).toMatchObject({ type: 'continued', claimed: { id, canStay: true } });
+    if (found.type === 'continued') found.claimed.release();
+    openNext(true);
+    expect(await listIds()).toEqual([id]);
+  });
 });
