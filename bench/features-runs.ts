@@ -3,11 +3,11 @@ import type { Run } from '../src/core/run/run.ts';
 import { playRun } from '../src/core/sim/simulator.ts';
 import { isIdle } from '../src/core/timeline/events/idle.ts';
 import { RecordingCipher } from '../src/play/control/remote/recording/recording-format.ts';
-import { TOKEN_PREFIX } from '../src/play/control/remote/served-page.ts';
 import type { ListedRun } from '../src/play/control/run/run-list.ts';
 import { TOKEN } from './adapter-cluster.ts';
 import type { Inputs, TimeFeature } from './features-inputs.ts';
 import { waitUntilDrawn } from './page-probe.ts';
+import { webStorage } from '../src/play/control/browser/stored-names.ts';
 
 const RUNS = 20;
 const RECORDINGS = 5;
@@ -74,7 +74,10 @@ async function storeRecordings(page: Page, run: Run, count: number): Promise<voi
     ];
   });
   await putRecords(page, 'recordings', records.flat());
-  await page.evaluate(([key, token]) => sessionStorage.setItem(key, token), [`${TOKEN_PREFIX}lesson`, TOKEN] as const);
+  await page.evaluate(([key, token]) => sessionStorage.setItem(key, token), [
+    webStorage.token('lesson').key,
+    TOKEN,
+  ] as const);
 }
 
 type StoredRecord = readonly [key: string, value: unknown];

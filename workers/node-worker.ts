@@ -4,7 +4,9 @@ import { NodeWorkerService } from '../src/play/node-worker/node-worker-service.t
 import { toStorageError } from '../src/core/storage/storage-failure.ts';
 import { LevelStorage } from '../src/core/storage/level-storage.ts';
 import { connectToPageDisk, type PageDisks, type UsePageDisks } from '../src/play/node-worker/page-disks.ts';
-import { awaitStorage, type StorageDelay, type StorageIsDelayed } from '../src/play/node-worker/slow-storage.ts';
+import type { StorageDelay, StorageIsDelayed } from '../src/play/node-worker/protocol.ts';
+import { DISK_LIMIT_MS, TimeLimitError, waitFor } from '../src/play/control/browser/wait.ts';
+import { StorageError } from '../src/core/driver/ports.ts';
 
 /** Replaces IndexedDB if the browser blocks that. */
 let pageDisks: Remote<PageDisks> | undefined;
@@ -16,14 +18,25 @@ addEventListener(
   { once: true },
 );
 
-function tellPage(storageDelay: StorageDelay): void {
-  postMessage({ storageDelay } satisfies StorageIsDelayed);
+/** `request` calls its argument at the event `blocked`. That alone is no reason to tell, because a worker that has just ended causes it. */
+async function waitForDisk<Value>(request: (onBlocked: () => void) => Promise<Value>): Promise<Value> {
+  let storageDelay: StorageDelay = 'slow';
+  const answer = request(() => (storageDelay = 'blocked'));
+  const onSlow = (): void => postMessage({ storageDelay } satisfies StorageIsDelayed);
+  return waitFor(answer, { limitMs: DISK_LIMIT_MS, onSlow }).catch((error: unknown) => {
+    if (!(error instanceof TimeLimitError)) throw error;
+    if (storageDelay === 'blocked') {
+      throw new StorageError('blocked', 'Another tab has the database open.', { advice: 'Close it, and try again.' });
+    }
+    const problem = `The browser’s storage has not answered for ${DISK_LIMIT_MS / 1_000} s.`;
+    throw new StorageError('failed', problem, { advice: 'Try again, or reload the page.' });
+  });
 }
 
 /** IndexedDB has no event for an open that waits behind another page's upgrade or deletion, so that counts as slow too. */
 function openStorage(databaseName: string, cluster: string, node: string): Promise<LevelStorage> {
   if (pageDisks !== undefined) return LevelStorage.open(connectToPageDisk(pageDisks, databaseName), { cluster, node });
-  return awaitStorage(() => openBrowserStorage(databaseName, { cluster, node }), tellPage);
+  return waitForDisk(() => openBrowserStorage(databaseName, { cluster, node }));
 }
 
 function deleteStorage(databaseName: string, onBlocked: () => void): Promise<void> {
@@ -47,8 +60,7 @@ expose(
         fill: (disk) => storage.fill(disk.records({ cluster, node: id })),
       };
     },
-    deleteDatabase: (name) =>
-      pageDisks?.delete(name) ?? awaitStorage((onBlocked) => deleteStorage(name, onBlocked), tellPage),
+    deleteDatabase: (name) => pageDisks?.delete(name) ?? waitForDisk((onBlocked) => deleteStorage(name, onBlocked)),
     copyDatabase: async ({ from, to, cluster, id }) => {
       const target = await openStorage(to, cluster, id);
       await target.copyFrom(await openStorage(from, cluster, id));

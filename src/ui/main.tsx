@@ -17,7 +17,7 @@ import { isHostedPage, isServedPage, servedAddress, takeTokenFromAddress } from 
 import { watchInput } from '../play/control/run/frame-gate.ts';
 import { createWorkerCluster } from '../play/control/workers/worker-cluster.ts';
 import { App } from './shell/app.tsx';
-import { recall, remember } from './widgets/memory.ts';
+import { webStorage } from '../play/control/browser/stored-names.ts';
 import { type WiredPlayground, wirePlayground } from './state/playground.ts';
 import { showFailure, showSentence } from './shell/failure.ts';
 import { loadChallengeOpener, loadFileOpener, PracticePage, ShareDialog } from './shell/registry.ts';
@@ -122,14 +122,14 @@ function start(control: ClusterControl, options: StartOptions = {}): WiredPlaygr
       return own;
     },
   });
-  if (real === undefined) restoreClock(control, recall('playing', 'sessionStorage') === 'false');
+  if (real === undefined) restoreClock(control, webStorage.playing.read() === 'false');
   storeViewsOf(playground.store);
   addEventListener('pagehide', () => {
     const clock = playground.readNextClock();
     if (playground.store.getState().missingRun !== undefined || !hasRun(clock)) return;
     storeSpeed(clock);
     // The clock of a cluster that still starts does not show what the person chose.
-    if (clock.busy === undefined) remember('playing', String(clock.playing), 'sessionStorage');
+    if (clock.busy === undefined) webStorage.playing.write(String(clock.playing));
   });
   const publish = (shown: RunControl): unknown =>
     Object.assign(globalThis, { whitewater: forScripts(shown, playground.store) });

@@ -24,6 +24,7 @@ import {
 import { damageOperations, type RecordOperation } from './damage.ts';
 import { Recovery } from './recover.ts';
 import { corruptError, type DiskTask, toStorageError } from './storage-failure.ts';
+import { TaskQueue } from '../base/task-queue.ts';
 
 export interface WriteOptions {
   /** No write before deletes one of the keys, so this one may overtake the others. */
@@ -90,8 +91,7 @@ export class LevelStorage implements NodeStorage {
   #staged: StagedSnapshot | undefined;
   /** The number of parts of each staged snapshot that no write refers to yet, by its index. */
   readonly #stagedParts = new Map<number, number>();
-  /** Resolves when all requested writes have ended. Never rejects. */
-  #idle: Promise<unknown> = Promise.resolve();
+  readonly #writes = new TaskQueue();
 
   /** The database must be open, and used by no one else. */
   constructor(database: RecordDatabase, identity: Identity) {
@@ -158,10 +158,8 @@ export class LevelStorage implements NodeStorage {
   }
 
   async write(write: StorageWrite, options?: WriteOptions): Promise<void> {
-    const done = this.#idle.then(() => this.#writeNow(write, options));
     // The caller gets the failure, and the next write finds it in #failure.
-    this.#idle = done.catch(() => undefined);
-    return done;
+    return this.#writes.run(() => this.#writeNow(write, options));
   }
 
   /**
@@ -215,12 +213,12 @@ export class LevelStorage implements NodeStorage {
 
   /** Resolves when the writes in flight have ended. */
   async whenIdle(): Promise<void> {
-    await this.#idle;
+    await this.#writes.idle;
   }
 
   /** Waits for the writes in flight, and closes the database. */
   async close(): Promise<void> {
-    await this.#idle;
+    await this.#writes.idle;
     await this.#try('close', () => this.#database.close());
   }
 

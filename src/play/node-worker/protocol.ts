@@ -168,3 +168,11 @@ export function endReport(report: Report, failure: Failure): Report {
     missing: report.missing,
   };
 }
+
+/** `blocked`: IndexedDB has said that another tab has the database open. `slow`: it has given no reason. */
+export type StorageDelay = 'slow' | 'blocked';
+
+/** A message of a node's worker to the page. */
+export interface StorageIsDelayed {
+  readonly storageDelay: StorageDelay;
+}

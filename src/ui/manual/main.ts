@@ -6,7 +6,7 @@ import '../widgets/base.css';
 import './layout.css';
 import './article.css';
 import './search-dialog.css';
-import { recall } from '../widgets/memory.ts';
+import { webStorage } from '../../play/control/browser/stored-names.ts';
 import { chooseTheme, startTheme, themeChoices, themeStore } from '../widgets/theme.ts';
 import { addCopyButton } from './copy-button.ts';
 import { createElement, findElement } from './elements.ts';
@@ -17,7 +17,7 @@ startTheme();
 guardInputMethod();
 // The playground is in another tab.
 addEventListener('storage', () => {
-  const stored = themeChoices.find(({ value }) => value === recall('theme'));
+  const stored = themeChoices.find(({ value }) => value === webStorage.theme.read());
   if (stored !== undefined && stored.value !== themeStore.getState().choice) chooseTheme(stored.value);
 });
 

@@ -1,6 +1,6 @@
 import { useEffect } from 'react';
 import { Stage } from '../views/stage/stage.tsx';
-import { recall, remember } from '../widgets/memory.ts';
+import { webStorage } from '../../play/control/browser/stored-names.ts';
 import { useMedia } from '../widgets/use-media.ts';
 import { usePlayground, usePlaygroundStore } from '../state/hooks.ts';
 import { lazyPart } from '../state/lazy-part.tsx';
@@ -41,13 +41,13 @@ export function StageArea() {
 function useRememberedChoice(): void {
   const store = usePlaygroundStore();
   useEffect(() => {
-    const [view, placement = ''] = (recall('stage', 'sessionStorage') ?? '').split('\n');
+    const [view, placement = ''] = (webStorage.stage.read() ?? '').split('\n');
     if (view === 'ring' || view === 'map') {
       store.setState(({ stageChoice }) => ({ stageChoice: stageChoice ?? { view, placement } }));
     }
   }, [store]);
   const choice = usePlayground(({ stageChoice }) => stageChoice);
   useEffect(() => {
-    remember('stage', choice ? `${choice.view}\n${choice.placement}` : '', 'sessionStorage');
+    webStorage.stage.write(choice ? `${choice.view}\n${choice.placement}` : '');
   }, [choice]);
 }

@@ -1,18 +1,18 @@
 import { useStore } from 'zustand';
 import { createStore } from 'zustand/vanilla';
-import { recall, remember } from '../widgets/memory.ts';
+import { webStorage } from '../../play/control/browser/stored-names.ts';
 
 /** The boundaries of the stage that a person can move. */
 export type Track = 'side' | 'time';
 
-const recallShare = (track: Track): number | undefined => Number(recall(`size.${track}`)) || undefined;
+const recallShare = (track: Track): number | undefined => Number(webStorage.size(track).read()) || undefined;
 
 /** The share of each panel in per cent, if a person has chosen one. */
 export const shareStore = createStore(() => ({ side: recallShare('side'), time: recallShare('time') }));
 
 export function setShare(track: Track, share: number | undefined): void {
   shareStore.setState({ [track]: share });
-  remember(`size.${track}`, String(share ?? ''));
+  webStorage.size(track).write(String(share ?? ''));
 }
 
 const sizeOf = (share: number | undefined, minPanelPx: number, minStagePx: number): string | undefined =>

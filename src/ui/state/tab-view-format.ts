@@ -1,9 +1,8 @@
 import * as v from 'valibot';
 import type { Run } from '../../core/run/run.ts';
-import { readItem } from '../../play/control/browser/web-storage.ts';
+import { webStorage } from '../../play/control/browser/stored-names.ts';
 import { digestActions, NO_ACTIONS } from '../../play/control/run/run-digest.ts';
 import { decodeLink } from '../../play/control/run/run-link.ts';
-import { forget, recall } from '../widgets/memory.ts';
 import { QUESTION_RUN } from './runs/run-titles.ts';
 
 const text = v.string();
@@ -65,11 +64,9 @@ export function parseView(json: string): StoredView | undefined {
 
 /** Reads and removes the keys in which version 2.0.0 stored the parts of a view. */
 export function takeViewOfVersion2(): StoredView {
-  const keys = ['link', 'link-run', 'shared-link', 'challenge', 'typed-run', 'left-question'];
-  const [title = '', link = '', hash = '', challengeJson = '', typedJson = '', question] = keys.map((key) =>
-    recall(key, 'sessionStorage'),
-  );
-  for (const key of keys) forget(key, 'sessionStorage');
+  const parts = webStorage.oldView.map((part) => part.read());
+  const [title = '', link = '', hash = '', challengeJson = '', typedJson = '', question] = parts;
+  for (const part of webStorage.oldView) part.remove();
   const challenge = readJson(v.object(challengeFields), challengeJson);
   // That version saved no attempt, and no change to a run without a link. Both therefore count as changed.
   if (challenge !== undefined) {
@@ -78,7 +75,7 @@ export function takeViewOfVersion2(): StoredView {
   if (hash !== '') return { type: 'link', title, hash };
   const linked = decodeLink(link);
   const { link: typedLink, ...typed } = readJson(v.object({ ...typedFields, link: text }), typedJson) ?? {};
-  const savedId = recall(`saved-run/${readItem('sessionStorage', 'whitewater/link')}`);
+  const savedId = webStorage.savedRun(webStorage.slot('link').read() ?? '').read();
   return {
     type: 'run',
     title,

@@ -2,7 +2,7 @@ import type { Run } from '../../core/run/run.ts';
 import type { ClusterControl } from '../../play/control/cluster-control.ts';
 import type { RunControl } from '../../play/control/run-control.ts';
 import type { AttemptState } from '../../play/control/run/saved-attempts.ts';
-import { forget, recall, remember } from '../widgets/memory.ts';
+import { webStorage } from '../../play/control/browser/stored-names.ts';
 import { UNNAMED } from './runs/run-titles.ts';
 import type { PlaygroundStore } from './store.ts';
 
@@ -71,8 +71,6 @@ export const OWN_VIEW: TabView = { type: 'own' };
 /** A new cluster in place of a run beside the own one. Its original is `NO_ACTIONS`, whose file is not part of the first screen. */
 export const NEW_CLUSTER_VIEW: RunView = { type: 'run', title: UNNAMED, original: '' };
 
-const KEY = 'view';
-
 /** A view belongs to its cluster, so a save that ends late cannot change the view of the next one. */
 const views = new WeakMap<RunControl, TabView>();
 /** Undefined in a frame, which stores nothing. */
@@ -112,9 +110,9 @@ export function storeViewsOf(store: PlaygroundStore): void {
 
 /** The view from before the reload. */
 export async function readStoredView(): Promise<TabView> {
-  const stored = recall(KEY, 'sessionStorage');
+  const stored = webStorage.view.read();
   // Version 2.0.0 has this key for each run beside the cluster.
-  if (stored === undefined && !recall('link', 'sessionStorage')) return OWN_VIEW;
+  if (stored === undefined && !webStorage.oldView[0]?.read()) return OWN_VIEW;
   // A tab with its own cluster needs no schema.
   const { parseView, takeViewOfVersion2 } = await import('./tab-view-format.ts');
   const view = stored === undefined ? takeViewOfVersion2() : (parseView(stored) ?? OWN_VIEW);
@@ -124,6 +122,6 @@ export async function readStoredView(): Promise<TabView> {
 
 /** If the storage refuses the view, a reload shows the page's own cluster, and not the view before it. */
 function storeView(view: TabView): void {
-  const isStored = view.type !== 'own' && remember(KEY, JSON.stringify(view), 'sessionStorage');
-  if (!isStored) forget(KEY, 'sessionStorage');
+  const isStored = view.type !== 'own' && webStorage.view.write(JSON.stringify(view));
+  if (!isStored) webStorage.view.remove();
 }

@@ -1,6 +1,6 @@
 import { useStore } from 'zustand';
 import { createStore } from 'zustand/vanilla';
-import { recall, remember } from './memory.ts';
+import { webStorage } from '../../play/control/browser/stored-names.ts';
 
 export type Theme = 'light' | 'dark';
 /** `system` follows the setting of the operating system. */
@@ -53,7 +53,7 @@ export function readUnforced<Result>(read: () => Result): Result {
 
 /** Applies the stored choice, and follows the system from then on. */
 export function startTheme(): void {
-  const stored = recall('theme');
+  const stored = webStorage.theme.read();
   applyTheme(stored === 'light' || stored === 'dark' ? stored : 'system');
   for (const query of [DARK_SYSTEM, FORCED_COLORS]) {
     matchMedia(query).addEventListener('change', () => applyTheme(themeStore.getState().choice));
@@ -61,7 +61,7 @@ export function startTheme(): void {
 }
 
 export function chooseTheme(choice: ThemeChoice): void {
-  remember('theme', choice);
+  webStorage.theme.write(choice);
   applyTheme(choice);
 }
 

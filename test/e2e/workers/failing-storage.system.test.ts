@@ -16,11 +16,11 @@ import {
 
 const STALLED = 'The cluster has shown no progress for 15 seconds.';
 
-/** Shortens the page's waits for a restore and for a new cluster, if the test has said that they are in vain. */
+/** Shortens the page's wait for a restore, if the test has said that it is in vain. */
 const shortenWaits = `{
   const wait = setTimeout;
   globalThis.setTimeout = (run, ms, ...rest) =>
-    wait(run, 'hangs' in sessionStorage && (ms === 15_000 || ms === 10_000) ? 500 : ms, ...rest);
+    wait(run, 'hangs' in sessionStorage && ms === 15_000 ? 500 : ms, ...rest);
   const { open } = IDBFactory.prototype;
   IDBFactory.prototype.open = function (name, ...rest) {
     if (name.includes(sessionStorage.hangs)) return new EventTarget();

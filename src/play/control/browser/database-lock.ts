@@ -1,4 +1,5 @@
 import { promisifyRequest } from 'idb-keyval';
+import { databaseNames } from './stored-names.ts';
 
 /** How often a waiting page looks for signs of a holder, in milliseconds. */
 const ASK_EVERY_MS = 1_000;
@@ -72,7 +73,7 @@ function isAnswered(request: IDBOpenDBRequest, name: string, waitMs: number): Pr
     };
     const probe = async (): Promise<void> => {
       signs.isProbing = true;
-      await Promise.allSettled([promisifyRequest(indexedDB.deleteDatabase(`${name}/probe`))]);
+      await Promise.allSettled([promisifyRequest(indexedDB.deleteDatabase(databaseNames.probe(name)))]);
       signs.overtakes += 1;
       signs.isProbing = false;
     };

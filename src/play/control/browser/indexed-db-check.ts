@@ -1,4 +1,5 @@
 import { isQuotaError } from './storage-words.ts';
+import { databaseNames } from './stored-names.ts';
 
 const answers = new WeakMap<IDBFactory, Promise<boolean>>();
 
@@ -15,7 +16,7 @@ export async function canUseIndexedDb(): Promise<boolean> {
 
 function tryToOpen(factory: IDBFactory): Promise<boolean> {
   return new Promise<boolean>((resolve) => {
-    const opening = factory.open('whitewater/check');
+    const opening = factory.open(databaseNames.check);
     opening.onupgradeneeded = () => {
       resolve(true);
       // So the database is never created.

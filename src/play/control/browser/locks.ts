@@ -1,6 +1,7 @@
 import { isError } from '../../../core/base/errors.ts';
 import { loadChunk } from '../load-chunk.ts';
 import { hasReleasedStorage, holdWhileShown } from './page-hold.ts';
+import { databaseNames } from './stored-names.ts';
 
 type Release = () => void;
 
@@ -14,7 +15,7 @@ export async function takeLock(name: string, waitMs = 0, onLost?: () => void): P
   const release = await takeWebLock(name, waitMs).catch(async () => {
     // Pages from other machines without HTTPS have no Web Locks.
     const { takeDatabaseLock } = await loadChunk(import('./database-lock.ts'));
-    return takeDatabaseLock(`${name}/lock`, waitMs, onLost);
+    return takeDatabaseLock(databaseNames.lock(name), waitMs, onLost);
   });
   const withdraw = release && holdWhileShown(release);
   if (hasReleasedStorage()) return never();

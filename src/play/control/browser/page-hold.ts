@@ -3,9 +3,10 @@
 //
 // Therefore a page releases all its locks, workers and transactions before it enters that back-forward cache. It takes no new ones, and
 // reloads when it returns. To the stored data, leaving is then the same as closing the tab. A page that held nothing simply continues.
+import { freezeWebStorage } from './web-storage.ts';
 
 const releases = new Set<() => void>();
-let state: 'holding' | 'released' | 'reloading' = 'holding';
+let isReleased = false;
 
 /**
  * Calls `release` when the page enters the back-forward cache, or at once if it has been there. Returns the function that withdraws
@@ -15,8 +16,8 @@ export function holdWhileShown(release: () => void): () => void {
   // The browser ignores a listener that it has already.
   addEventListener('pagehide', releaseIfCached);
   addEventListener('pageshow', reloadIfReleased);
-  if (state === 'holding') releases.add(release);
-  else release();
+  if (isReleased) release();
+  else releases.add(release);
   return () => void releases.delete(release);
 }
 
@@ -33,12 +34,7 @@ export function holdWorker(worker: Worker): Worker {
 
 /** True if the page has released what it held. Another page can have changed the storage since. */
 export function hasReleasedStorage(): boolean {
-  return state !== 'holding';
-}
-
-/** True from the return of such a page until its reload has replaced it. */
-export function isOutdatedPage(): boolean {
-  return state === 'reloading';
+  return isReleased;
 }
 
 /** For a page that has lost a lock in another way. */
@@ -52,15 +48,15 @@ function releaseIfCached({ persisted }: PageTransitionEvent): void {
 }
 
 function releaseAll(): void {
-  state = 'released';
+  isReleased = true;
   // Workers and transactions end before the locks that protect their databases.
   for (const release of [...releases].reverse()) release();
   releases.clear();
 }
 
 function reloadIfReleased(): void {
-  if (state === 'holding') return;
-  state = 'reloading';
+  if (!isReleased) return;
+  freezeWebStorage();
   // The reload can take a while, and nothing that the person does meanwhile would be stored.
   document.body.inert = true;
   location.reload();

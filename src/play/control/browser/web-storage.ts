@@ -1,39 +1,50 @@
-import { isOutdatedPage } from './page-hold.ts';
-
-export type WebStorageName = 'localStorage' | 'sessionStorage';
-
 /** The items that the browser has refused to store. A reload forgets them. */
 const unsaved = new Map<string, string>();
 
-/** Returns undefined if there is no such item. Never throws. */
-export function readItem(storage: WebStorageName, key: string): string | undefined {
-  try {
-    return unsaved.get(`${storage}/${key}`) ?? globalThis[storage].getItem(key) ?? undefined;
-  } catch {
-    return undefined;
-  }
+let isFrozen = false;
+
+/** Refuses all further changes, for a page whose state is outdated. */
+export function freezeWebStorage(): void {
+  isFrozen = true;
 }
 
-/** Stores an item. If the browser blocks the storage or it is full, the item lasts as long as the page, and this returns false. */
-export function writeItem(storage: WebStorageName, key: string, value: string): boolean {
-  if (isOutdatedPage()) return false;
-  try {
-    globalThis[storage].setItem(key, value);
-    unsaved.delete(`${storage}/${key}`);
-    return true;
-  } catch {
-    if ('document' in globalThis) unsaved.set(`${storage}/${key}`, value);
-    return false;
-  }
-}
+/** One key of `localStorage` or `sessionStorage`. No method throws. */
+export class StoredItem {
+  readonly storage: 'localStorage' | 'sessionStorage';
+  readonly key: string;
 
-/** Never throws. */
-export function removeItem(storage: WebStorageName, key: string): void {
-  if (isOutdatedPage()) return;
-  unsaved.delete(`${storage}/${key}`);
-  try {
-    globalThis[storage].removeItem(key);
-  } catch {
-    // A storage that is blocked gives no item to a later page either.
+  constructor(storage: StoredItem['storage'], key: string) {
+    this.storage = storage;
+    this.key = key;
+  }
+
+  read(): string | undefined {
+    try {
+      return unsaved.get(this.storage + this.key) ?? globalThis[this.storage].getItem(this.key) ?? undefined;
+    } catch {
+      return undefined;
+    }
+  }
+
+  /** If the browser blocks the storage or it is full, the value lasts as long as the page, and this returns false. */
+  write(value: string): boolean {
+    const isStored = this.#change((storage) => storage.setItem(this.key, value));
+    if (!isStored && !isFrozen && 'document' in globalThis) unsaved.set(this.storage + this.key, value);
+    return isStored;
+  }
+
+  remove(): void {
+    this.#change((storage) => storage.removeItem(this.key));
+  }
+
+  #change(change: (storage: Storage) => void): boolean {
+    if (isFrozen) return false;
+    unsaved.delete(this.storage + this.key);
+    try {
+      change(globalThis[this.storage]);
+      return true;
+    } catch {
+      return false;
+    }
   }
 }

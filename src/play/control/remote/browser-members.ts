@@ -4,17 +4,16 @@ import { canUseIndexedDb } from '../browser/indexed-db-check.ts';
 import { takeLock } from '../browser/locks.ts';
 import { holdWorker } from '../browser/page-hold.ts';
 import { describeStorageFailure } from '../browser/storage-words.ts';
-import { readItem, writeItem } from '../browser/web-storage.ts';
+import { databaseNames, lockNames, webStorage } from '../browser/stored-names.ts';
 import { ClusterError } from '../cluster-error.ts';
 import { deleteDatabase } from '../workers/node-database.ts';
-import { databaseName, type MemberFactory, NameTakenError } from './tab-member.ts';
-
-/** The prefix of the session storage key under which a tab remembers its node in a cluster. */
-const STORAGE_PREFIX = 'whitewater.member.';
+import { type MemberFactory, NameTakenError } from './tab-member.ts';
+import { TimeLimitError, waitFor } from '../browser/wait.ts';
 
 /** A busy browser can take many seconds to open an empty database. */
 const LOCK_LIMIT_MS = 40_000;
 
+const NO_ANSWER = "because the browser's storage does not answer. Close other tabs of this page, and try again.";
 const NO_STORAGE = 'This tab cannot be a member, because the browser blocks the storage for its log.';
 
 /**
@@ -23,37 +22,25 @@ const NO_STORAGE = 'This tab cannot be a member, because the browser blocks the 
  */
 export const browserMembers: MemberFactory = {
   remembered(cluster) {
-    const node = readItem('sessionStorage', STORAGE_PREFIX + cluster);
+    const node = webStorage.member(cluster).read();
     return node === '' ? undefined : node;
   },
 
   remember(node, cluster) {
-    writeItem('sessionStorage', STORAGE_PREFIX + cluster, node);
+    webStorage.member(cluster).write(node);
   },
 
   async forget(node, cluster) {
-    writeItem('sessionStorage', STORAGE_PREFIX + cluster, '');
-    await deleteDatabase(databaseName(cluster, node));
+    webStorage.member(cluster).write('');
+    await deleteDatabase(databaseNames.member(cluster, node));
   },
 
-  lock(node, cluster) {
-    const locking = lockDatabase(node, cluster);
-    return new Promise((resolve, reject) => {
-      const giveUp = (): void => {
-        reject(
-          new ClusterError(
-            `${node} cannot start, because the browser's storage does not answer. Close other tabs of this page, and try again.`,
-          ),
-        );
-        locking.then(
-          (release) => release(),
-          () => undefined,
-        );
-      };
-      const limit = setTimeout(giveUp, LOCK_LIMIT_MS);
-      locking.then(resolve, reject).finally(() => clearTimeout(limit));
-    });
-  },
+  lock: (node, cluster) =>
+    waitFor(lockDatabase(node, cluster), { limitMs: LOCK_LIMIT_MS, onLate: (release) => release() }).catch(
+      (error: unknown) => {
+        throw error instanceof TimeLimitError ? new ClusterError(`${node} cannot start, ${NO_ANSWER}`) : error;
+      },
+    ),
 
   spawn(node, onMessage) {
     const worker = new Worker(new URL('../../../../workers/member-worker.ts', import.meta.url), {
@@ -74,7 +61,7 @@ export const browserMembers: MemberFactory = {
 /** A duplicated tab remembers the same node. A browser that takes the lock away also closes the node's database, which restarts the node. */
 async function lockDatabase(node: NodeId, cluster: string): Promise<() => void> {
   if (!(await canUseIndexedDb())) throw new ClusterError(NO_STORAGE);
-  const release = await takeLock(databaseName(cluster, node)).catch((error: unknown) => {
+  const release = await takeLock(lockNames.member(cluster, node)).catch((error: unknown) => {
     throw new ClusterError(`${node} cannot start. ${describeStorageFailure(error)}`);
   });
   if (release === undefined) throw new NameTakenError(`${node} runs in another tab already.`);

@@ -2,13 +2,12 @@ import * as v from 'valibot';
 import { CUT_OFF, isSecret, parseInvitation } from '../../../adapter/protocol/hosted/invitation.ts';
 import { describeLoss, MachineConnection, MachineError } from '../../../adapter/protocol/hosted/machine-connection.ts';
 import { admittedTabSchema, startedOverSchema } from '../../../adapter/protocol/hosted/machine-protocol.ts';
-import { readItem, writeItem } from '../browser/web-storage.ts';
+import { webStorage } from '../browser/stored-names.ts';
 import { ClusterError } from '../cluster-error.ts';
 import type { SeatMemory } from './hosted-attachment.ts';
 import type { HostedAccess } from './hosted-link.ts';
-import { hasHostSecret, HOST_SECRET_KEY, INVITATION_KEY } from './recording/page-secrets.ts';
+import { hasHostSecret } from './recording/page-secrets.ts';
 import { keepKeysBefore } from './recording/recording-keys.ts';
-import { OPENED_INVITATION_KEY } from './served-page.ts';
 
 const USED_LINK =
   'This link to the host’s page is used or has expired. Start whitewater host again to get a new one, or reload to go on as a guest.';
@@ -18,13 +17,13 @@ const USED_LINK =
  * link from a guest can erase it. Rejects with a {@link ClusterError}.
  */
 export async function findHostedAccess(): Promise<HostedAccess> {
-  const opened = readItem('sessionStorage', OPENED_INVITATION_KEY) ?? '';
+  const opened = webStorage.openedInvitation.read() ?? '';
   if (opened === '') return readHostedAccess();
   const invitation = parseInvitation(`${location.host}/${opened}`);
   const offered = /&host=(\w{1,128})/.exec(opened)?.[1];
   if ('secret' in invitation) storeInvitation(invitation.secret, offered !== undefined || hasHostSecret());
   const isUsed = 'secret' in invitation && offered !== undefined && !(await takeHostSecret(offered));
-  writeItem('sessionStorage', OPENED_INVITATION_KEY, '');
+  webStorage.openedInvitation.write('');
   if ('error' in invitation) throw new ClusterError(invitation.error);
   if (isUsed && !(await isHostsBrowser())) throw new ClusterError(USED_LINK);
   return readHostedAccess();
@@ -32,7 +31,7 @@ export async function findHostedAccess(): Promise<HostedAccess> {
 
 function storeInvitation(secret: string, isHost: boolean): void {
   keepKeysBefore(secret, isHost);
-  writeItem('localStorage', INVITATION_KEY, secret);
+  webStorage.invitation.write(secret);
 }
 
 /** Resolves to false if `offered` is neither the secret of the host nor a valid code for it. */
@@ -41,7 +40,7 @@ async function takeHostSecret(offered: string): Promise<boolean> {
     const hostSecret = await askServer({ ...readHostedAccess(), hostSecret: offered }, async (server) =>
       server.isHost ? offered : v.parse(v.string(), await server.request({ type: 'redeem-code', code: offered })),
     );
-    writeItem('localStorage', HOST_SECRET_KEY, hostSecret);
+    webStorage.hostSecret.write(hostSecret);
     return true;
   } catch (error) {
     if (error instanceof MachineError && error.isRefusal) return false;
@@ -71,7 +70,7 @@ const START_INTERVAL_MS = 500;
 /** Stores the secrets of a cluster that the host is starting, and waits for it. Rejects with a {@link ClusterError}. */
 export async function enterNewCluster({ secret, hostSecret }: v.InferOutput<typeof startedOverSchema>): Promise<void> {
   storeInvitation(secret, true);
-  writeItem('localStorage', HOST_SECRET_KEY, hostSecret);
+  webStorage.hostSecret.write(hostSecret);
   for (let attempt = 1; attempt <= START_ATTEMPTS; attempt += 1) {
     await new Promise((resolve) => setTimeout(resolve, START_INTERVAL_MS));
     if (await isHostsBrowser()) return;
@@ -97,7 +96,7 @@ async function askServer<Answer>(
 
 /** Throws a {@link ClusterError} if this browser has no whole invitation for the machine that serves the page. */
 function readHostedAccess(): HostedAccess {
-  const [secret = '', hostSecret = ''] = [INVITATION_KEY, HOST_SECRET_KEY].map((key) => readItem('localStorage', key));
+  const [secret = '', hostSecret = ''] = [webStorage.invitation.read(), webStorage.hostSecret.read()];
   if (secret === '') {
     throw new ClusterError(
       'This cluster needs an invitation. Scan its code, or open the whole link that whitewater host prints.',
@@ -111,17 +110,15 @@ function readHostedAccess(): HostedAccess {
   };
 }
 
-const SEATS_PREFIX = 'whitewater.seats.';
-
 export const browserSeats: SeatMemory = {
   read(cluster) {
     try {
-      return v.parse(v.array(admittedTabSchema), JSON.parse(readItem('localStorage', SEATS_PREFIX + cluster) ?? '[]'));
+      return v.parse(v.array(admittedTabSchema), JSON.parse(webStorage.seats(cluster).read() ?? '[]'));
     } catch {
       return [];
     }
   },
   write(cluster, seats) {
-    writeItem('localStorage', SEATS_PREFIX + cluster, JSON.stringify(seats));
+    webStorage.seats(cluster).write(JSON.stringify(seats));
   },
 };

@@ -38,7 +38,7 @@ import { commitChange, UncommittedError } from './commit-change.ts';
 import { TimelineFeed } from './recording/timeline-feed.ts';
 import { RecordingCoordinator } from './recording/recording-coordinator.ts';
 import type { RecordingStore } from './recording/recording-store.ts';
-import { withinLimit } from './recording/recording-opener.ts';
+import { waitFor } from '../browser/wait.ts';
 import { RemoteClerk } from './remote-clerk.ts';
 import { createNonce } from '../../../adapter/protocol/attach-protocol.ts';
 import { describeChange } from '../../../core/timeline/describe/describe-membership.ts';
@@ -556,7 +556,7 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
     clerk.close();
     load.close();
     this.#nodes.close();
-    const closing = withinLimit(this.#feed.writer.close()).catch(() => false);
+    const closing = waitFor(this.#feed.writer.close()).catch(() => false);
     member?.stop().catch((error: unknown) => this.notify('problem', errorMessage(error)));
     this.requests.abandon(`${REPLACED}, so the outcome is unknown.`);
     this.undoStack = new UndoStack();

@@ -1,4 +1,4 @@
-import { readItem, writeItem } from '../browser/web-storage.ts';
+import { webStorage } from '../browser/stored-names.ts';
 import { HOSTED_PAGE_MARK, SERVED_PAGE_MARK } from '../../../adapter/protocol/served-page-mark.ts';
 import { splitFragment } from '../../../adapter/protocol/token-source.ts';
 
@@ -12,13 +12,10 @@ export function isHostedPage(): boolean {
   return document.querySelector(`meta[name="${HOSTED_PAGE_MARK}"]`) !== null;
 }
 
-/** In session storage: the part behind the `#` of the invitation that this tab has opened, until it has been checked. */
-export const OPENED_INVITATION_KEY = 'whitewater.opened-invitation';
-
 /** Moves the secrets behind `#join=` into the storage. Returns false if there are none. */
 function takeInvitationFromAddress(): boolean {
   if (!/^#join(?:\\|%5C)?(?:=|%3D)/i.test(location.hash)) return false;
-  writeItem('sessionStorage', OPENED_INVITATION_KEY, location.hash);
+  webStorage.openedInvitation.write(location.hash);
   history.replaceState(history.state, '', `${location.pathname}${location.search}`);
   return true;
 }
@@ -28,16 +25,13 @@ export function servedAddress(): string {
   return new URL('.', location.origin + location.pathname).href.replace(/^http/, 'ws').slice(0, -1);
 }
 
-/** The prefix of the session storage keys for tokens. Other tabs, and later sessions, cannot read session storage. */
-export const TOKEN_PREFIX = 'whitewater.token.';
-
-/** The token that this tab has for the cluster at an address such as `ws://127.0.0.1:4101`. */
+/** The token that this tab has for the cluster at an address such as `ws://127.0.0.1:4101`. Other tabs cannot read it. */
 export function readPageToken(address: string): string | undefined {
-  return readItem('sessionStorage', TOKEN_PREFIX + address);
+  return webStorage.token(address).read();
 }
 
 export function savePageToken(address: string, token: string): void {
-  writeItem('sessionStorage', TOKEN_PREFIX + address, token);
+  webStorage.token(address).write(token);
 }
 
 /**

@@ -11,6 +11,7 @@ import type { TabRequest, TabResult } from '../../../adapter/protocol/tab-reques
 import type { NodeId } from '../../../core/raft/types.ts';
 import type { ActionEvent, TimelineEvent } from '../../../core/timeline/events/event.ts';
 import { ClusterError } from '../cluster-error.ts';
+import { databaseNames } from '../browser/stored-names.ts';
 
 /** Another node has the name. */
 export class NameTakenError extends ClusterError {}
@@ -98,7 +99,7 @@ export class TabMember {
     const { node } = this.name;
     this.#releaseLock = await this.#factory.lock(node, cluster);
     const hasBegun = how?.isReturn ?? this.#factory.remembered(cluster) === node;
-    const database = databaseName(cluster, node);
+    const database = databaseNames.member(cluster, node);
     try {
       await this.#take({ type: 'start', node, cluster, database, hasBegun, ...settings }, 'started');
     } catch (error) {
@@ -196,8 +197,4 @@ export class TabMember {
     this.#requests.clear();
     this.#ports.onFailure(failure.message);
   }
-}
-
-export function databaseName(cluster: string, node: NodeId): string {
-  return `whitewater-member/${cluster}/${node}`;
 }

@@ -28,6 +28,7 @@ import { errorMessage } from '../../../core/base/errors.ts';
 import { commonPart } from '../../../core/run/common-part.ts';
 import { UndoQueue } from './undo-queue.ts';
 import type * as Moves from './hand-moves.ts';
+import { TaskQueue } from '../../../core/base/task-queue.ts';
 
 /** How long a simulator stands in for the nodes before their workers begin to replay the run, in real milliseconds. */
 const HAND_OVER_AFTER_MS = 250;
@@ -59,8 +60,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
   readonly #loop: RunLoop;
   readonly #jumps: RunJumps;
   readonly #undoQueue: UndoQueue;
-  /** Settles when everything asked for so far is done. */
-  #idle: Promise<unknown> = Promise.resolve();
+  readonly #tasks = new TaskQueue();
   #stopFrames: () => void = () => undefined;
   #isWriteScheduled = false;
   /** Counts the calls of `pause`, so that one wins over an earlier `play` that had to wait. */
@@ -130,20 +130,20 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
   async status(): Promise<ClusterStatus> {
     // The screen does not need it, so it does not load with the page.
     const { statusOf } = await loadChunk(import('../cluster-status.ts'));
-    await this.#idle;
+    await this.#tasks.idle;
     this.#requireRun();
     const { timeline, actionLog } = this.#session;
     return statusOf(timeline, this.clockStatus, actionLog.seed, actionLog.config);
   }
 
   async events(): Promise<readonly TimelineEvent[]> {
-    await this.#idle;
+    await this.#tasks.idle;
     this.#requireRun();
     return this.#session.timeline.slice().map(withoutRecord);
   }
 
   async run(): Promise<Run> {
-    await this.#idle;
+    await this.#tasks.idle;
     this.#requireRun();
     return this.#session.run;
   }
@@ -184,7 +184,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
     this.#pauses += 1;
     this.#loop.frames.clock.pause();
     this.#jumps.pause();
-    await this.#idle;
+    await this.#tasks.idle;
     this.emitClock();
   }
 
@@ -291,7 +291,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
   async dispose(): Promise<void> {
     this.#stopFrames();
     this.#loop.close();
-    await this.#enqueue(async () => {
+    await this.#tasks.run(async () => {
       this.close();
       await this.#jumps.dispose();
     });
@@ -327,7 +327,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
 
   /** Does the work in its turn. An unexpected error stops the cluster. */
   #guard<Value>(work: () => Promise<Value>): Promise<Value> {
-    return this.#enqueue(async () => {
+    return this.#tasks.run(async () => {
       if (this.#loop.isClosed) throw new ClusterError(CLOSED);
       this.#requireRun();
       try {
@@ -501,17 +501,10 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
   #writeSoon(): void {
     if (this.#isWriteScheduled) return;
     this.#isWriteScheduled = true;
-    void this.#enqueue(async () => {
+    void this.#tasks.run(async () => {
       this.#isWriteScheduled = false;
       await this.#session.writeDown();
     });
-  }
-
-  /** Does the work after all work before it, whether or not that failed. */
-  #enqueue<Value>(work: () => Promise<Value>): Promise<Value> {
-    const done = this.#idle.then(work);
-    this.#idle = done.catch(() => undefined);
-    return done;
   }
 }
 

@@ -3,6 +3,7 @@ import { Simulator } from '../../../core/sim/simulator.ts';
 import type { Run } from '../../../core/run/run.ts';
 import type { Moment, Timeline } from '../../../core/timeline/timeline.ts';
 import { createTimeline } from '../create-timeline.ts';
+import { TaskQueue } from '../../../core/base/task-queue.ts';
 
 /** How many events after the wanted one are played too, so that a person can go on from there. */
 const EVENTS_AHEAD = 50_000;
@@ -16,8 +17,7 @@ export class OlderEvents {
   readonly #simulator: Simulator;
   /** How many actions of the run have been performed. */
   #performed = 0;
-  /** Settles when the last request has ended. */
-  #idle: Promise<unknown> = Promise.resolve();
+  readonly #requests = new TaskQueue();
 
   constructor({ seed, config }: Run) {
     this.#simulator = new Simulator({ seed, config, recordsTurns: true });
@@ -33,9 +33,7 @@ export class OlderEvents {
 
   /** Plays on until the timeline holds the wanted event and some more. Resolves to false if `onProgress` stopped it. */
   playTo(run: Run, wanted: Moment, onProgress: OnProgress): Promise<boolean> {
-    const played = this.#idle.then(() => this.#play(run, wanted, onProgress));
-    this.#idle = played.catch(() => undefined);
-    return played;
+    return this.#requests.run(() => this.#play(run, wanted, onProgress));
   }
 
   async #play({ actions, untilUs }: Run, wanted: Moment, onProgress: OnProgress): Promise<boolean> {

@@ -12,6 +12,7 @@ import { makeNameUnique, MAX_NAME_LENGTH, nameRun } from './run-name.ts';
 import { createStore, promisifyRequest } from 'idb-keyval';
 import { errorMessage } from '../../../core/base/errors.ts';
 import { startOf } from '../../../core/base/text.ts';
+import { databaseNames } from '../browser/stored-names.ts';
 
 /** The most saved runs. Nothing is deleted to make room. */
 export const MAX_SAVED_RUNS = 200;
@@ -207,7 +208,7 @@ export function openRunList(): RunList {
 }
 
 function openStoredRecords(): RunRecords {
-  const store = createStore('whitewater/runs', 'runs');
+  const store = createStore(databaseNames.runs, 'runs');
   return {
     entries: () => readRecords(store),
     get: (id) => transact(store, 'readonly', (runs) => promisifyRequest<unknown>(runs.get(id))),

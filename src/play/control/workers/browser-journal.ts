@@ -1,7 +1,8 @@
 import { createStore, promisifyRequest, type UseStore } from 'idb-keyval';
 import { describeStorageFailure } from '../browser/storage-words.ts';
 import { readRecords, transact } from '../browser/transaction.ts';
-import { readItem, writeItem } from '../browser/web-storage.ts';
+import { databaseNames, webStorage } from '../browser/stored-names.ts';
+import type { StoredItem } from '../browser/web-storage.ts';
 import { loadChunk } from '../load-chunk.ts';
 import type { RecordedAction } from '../run/action-log.ts';
 import { keyOf, RECORDING_KEY, RUN_KEY, type RunJournal, type RunStart } from '../run/journal.ts';
@@ -10,21 +11,15 @@ import { MAX_SLOTS, slotsOfPage } from './node-database.ts';
 /** The most actions that one write stores before the page can draw again. */
 const ACTIONS_PER_WRITE = 500;
 
-function clockKeyOf(slot: string): string {
-  return `whitewater/${slot}/nowUs`;
-}
-
 /** False for a visitor who has only opened links so far. */
 export function hasOwnCluster(): boolean {
-  return slotsOfPage.has('slot') || readItem('localStorage', clockKeyOf('slot-1')) !== undefined;
+  return slotsOfPage.has('slot') || webStorage.clock('slot-1').read() !== undefined;
 }
 
 /** The slots that have had a cluster, apart from this page's own. */
 export function listOtherSlots(): readonly string[] {
   const slots = Array.from({ length: MAX_SLOTS }, (_, place) => `slot-${place + 1}`);
-  return slots.filter(
-    (slot) => slot !== slotsOfPage.get('slot') && readItem('localStorage', clockKeyOf(slot)) !== undefined,
-  );
+  return slots.filter((slot) => slot !== slotsOfPage.get('slot') && webStorage.clock(slot).read() !== undefined);
 }
 
 /**
@@ -33,14 +28,14 @@ export function listOtherSlots(): readonly string[] {
  */
 export class BrowserJournal implements RunJournal {
   #opened: Promise<UseStore | undefined>;
-  #clockKey: string | undefined;
+  #clock: StoredItem | undefined;
 
   /** Without a slot it stores nothing. */
   constructor(slot: Promise<string | undefined>) {
     this.#opened = slot.then((name) => {
       if (name === undefined) return undefined;
-      this.#clockKey = clockKeyOf(name);
-      return createStore(`whitewater/journal/${name}`, 'journal');
+      this.#clock = webStorage.clock(name);
+      return createStore(databaseNames.journal(name), 'journal');
     });
     // Each method rejects with the error. Until one is called, that is no unhandled rejection.
     this.#opened.catch(() => undefined);
@@ -59,13 +54,13 @@ export class BrowserJournal implements RunJournal {
     }
     if (!records.has(RUN_KEY)) return { saved: undefined, problem: undefined };
     const { readJournal } = await loadChunk(import('./read-journal.ts'));
-    return readJournal(records, this.#clockKey && readItem('localStorage', this.#clockKey));
+    return readJournal(records, this.#clock?.read());
   }
 
   /** Leaves the stored run as it is from now on. */
   stop(): void {
     this.#opened = Promise.resolve(undefined);
-    this.#clockKey = undefined;
+    this.#clock = undefined;
   }
 
   async clear(): Promise<void> {
@@ -99,7 +94,7 @@ export class BrowserJournal implements RunJournal {
   }
 
   reached(nowUs: number, cluster: string): void {
-    if (this.#clockKey !== undefined) writeItem('localStorage', this.#clockKey, `${nowUs} ${cluster}`);
+    this.#clock?.write(`${nowUs} ${cluster}`);
   }
 
   async #change(work: (records: IDBObjectStore) => void | Promise<void>): Promise<void> {

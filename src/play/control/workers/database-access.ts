@@ -1,14 +1,14 @@
 import type { OpenResult } from '../../node-worker/protocol.ts';
-import { STORAGE_LIMIT_MS } from '../../node-worker/slow-storage.ts';
+import { DISK_LIMIT_MS } from '../browser/wait.ts';
 import type { Recovered } from '../../../core/driver/ports.ts';
 import { assertUnreachable, type NodeId } from '../../../core/raft/types.ts';
 import type { DiskChange } from '../../../core/sim/engine/action-plan.ts';
-import { copyName, databaseName } from './node-database.ts';
 import { NodeWorkerHandle } from './node-worker-handle.ts';
 import { errorMessage } from '../../../core/base/errors.ts';
+import { databaseNames } from '../browser/stored-names.ts';
 
-/** A call uses up to two databases. The worker gives up first, because it knows the reason. Real seconds. */
-const DATABASE_TIMEOUT_S = (2.5 * STORAGE_LIMIT_MS) / 1_000;
+/** A call uses up to two databases. The worker gives up first, because it knows the reason. Real milliseconds. */
+const DATABASE_LIMIT_MS = 2.5 * DISK_LIMIT_MS;
 
 const READER = 'reader';
 
@@ -19,8 +19,8 @@ export function openDatabase(
   owner: NodeId,
   hasBegun: boolean,
 ): Promise<OpenResult> {
-  const options = { id: handle.id, databaseName: databaseName(cluster, owner), cluster, hasBegun };
-  return handle.ask<OpenResult>((control) => control.open(options), DATABASE_TIMEOUT_S);
+  const options = { id: handle.id, databaseName: databaseNames.node(cluster, owner), cluster, hasBegun };
+  return handle.ask<OpenResult>((control) => control.open(options), DATABASE_LIMIT_MS);
 }
 
 /**
@@ -53,8 +53,8 @@ export async function readDatabases(
   const handle = new NodeWorkerHandle(READER, createWorker(READER));
   await Promise.allSettled(
     nodes.map(async (id) => {
-      const options = { id, databaseName: databaseName(cluster, id), cluster, hasBegun: true };
-      databases.set(id, await handle.ask((control) => control.read(options), DATABASE_TIMEOUT_S));
+      const options = { id, databaseName: databaseNames.node(cluster, id), cluster, hasBegun: true };
+      databases.set(id, await handle.ask((control) => control.read(options), DATABASE_LIMIT_MS));
     }),
   );
   const missing = handle.failure !== undefined && nodes.length > 1 ? nodes.filter((id) => !databases.has(id)) : [];
@@ -73,11 +73,11 @@ export async function performOnDatabase(
   createWorker: (id: NodeId) => Worker,
 ): Promise<string | undefined> {
   const handle = new NodeWorkerHandle(owner, createWorker(owner));
-  const [disk, copy] = [databaseName(cluster, owner), copyName(cluster, owner)];
+  const [disk, copy] = [databaseNames.node(cluster, owner), databaseNames.copy(cluster, owner)];
   try {
     if (action.type === 'empty-disk') {
       const options = { id: owner, databaseName: disk, cluster, hasBegun: false };
-      const result = await handle.ask<OpenResult>((control) => control.empty(options), DATABASE_TIMEOUT_S);
+      const result = await handle.ask<OpenResult>((control) => control.empty(options), DATABASE_LIMIT_MS);
       return result.type === 'failed' ? result.message : undefined;
     }
     await handle.ask((control) => {
@@ -92,7 +92,7 @@ export async function performOnDatabase(
         default:
           return assertUnreachable(action);
       }
-    }, DATABASE_TIMEOUT_S);
+    }, DATABASE_LIMIT_MS);
     return undefined;
   } catch (error) {
     return errorMessage(error);

@@ -6,10 +6,10 @@ import type { TimedAction } from '../../../core/run/action.ts';
 import type { Engine, FastForward } from '../run/engine.ts';
 import type { RunSession } from '../run/run-session.ts';
 import { replayInSlices, SimulatedEngine } from '../run/simulated-engine.ts';
-import { copyName, databaseName } from './node-database.ts';
 import { NodeWorkerHandle } from './node-worker-handle.ts';
 import type { SimulatedStart } from './worker-engine.ts';
 import { errorMessage } from '../../../core/base/errors.ts';
+import { databaseNames } from '../browser/stored-names.ts';
 
 /** The most that a worker simulates in one call, so that the call never reaches its time limit. */
 const CALL_US = 60_000_000;
@@ -93,7 +93,10 @@ export class WorkerFastForward implements FastForward {
     await Promise.all(
       world.nodes.map(async (id) => {
         const owner = diskOwnerOf(world, id);
-        const names = { databaseName: databaseName(cluster, owner), copyName: copyName(cluster, owner) };
+        const names = {
+          databaseName: databaseNames.node(cluster, owner),
+          copyName: databaseNames.copy(cluster, owner),
+        };
         try {
           const handle = await this.#workerOf(id).store({ id, owner, cluster, ...names });
           if (nodes.has(id)) stored.set(id, handle);

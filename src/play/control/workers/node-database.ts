@@ -1,28 +1,13 @@
-import type { NodeId } from '../../../core/raft/types.ts';
 import { takeLock } from '../browser/locks.ts';
 import { createRandomId } from '../browser/random-id.ts';
 import { releaseAndReload } from '../browser/page-hold.ts';
-import { readItem, writeItem } from '../browser/web-storage.ts';
+import { lockNames, webStorage } from '../browser/stored-names.ts';
 import { ClusterError } from '../cluster-error.ts';
 import { promisifyRequest } from 'idb-keyval';
-
-export function databaseName(cluster: string, node: NodeId): string {
-  return `whitewater/${cluster}/${node}`;
-}
-
-/** The database with the backup of a node's disk. */
-export function copyName(cluster: string, node: NodeId): string {
-  return `${databaseName(cluster, node)}/copy`;
-}
 
 /** Resolves when the database is deleted, which waits for everyone who has it open. */
 export async function deleteDatabase(name: string): Promise<void> {
   await promisifyRequest(indexedDB.deleteDatabase(name));
-}
-
-/** The lock of the page that uses the databases of that cluster. */
-export function lockOfCluster(cluster: string): string {
-  return `whitewater/cluster/${cluster}`;
 }
 
 const claims = new Map<string, Promise<(() => void) | undefined>>();
@@ -33,7 +18,7 @@ export function claimCluster(cluster: string): void {
   // Without locks no page stores or deletes databases.
   claims.set(
     cluster,
-    takeLock(lockOfCluster(cluster), Infinity).catch(() => undefined),
+    takeLock(lockNames.cluster(cluster), Infinity).catch(() => undefined),
   );
 }
 
@@ -53,14 +38,9 @@ export const MAX_SLOTS = 100;
 /** The page's own cluster, or a run that was opened from a link. */
 export type SlotKind = 'slot' | 'link';
 
-/** The lock of the page that uses the journal of that slot. */
-function lockOfSlot(slot: string): string {
-  return `whitewater/${slot}`;
-}
-
 /** Does the work while no other page reads the journal of that slot. Resolves to undefined if one still does after a while. */
 async function asOnlyReader<Result>(slot: string, work: () => Promise<Result>): Promise<Result | undefined> {
-  const release = await takeLock(`${lockOfSlot(slot)}/reader`, READER_TIMEOUT_MS);
+  const release = await takeLock(lockNames.reader(slot), READER_TIMEOUT_MS);
   return release && work().finally(release);
 }
 
@@ -70,7 +50,7 @@ async function asOnlyReader<Result>(slot: string, work: () => Promise<Result>): 
  */
 export async function readIfFree(slot: string, work: () => Promise<void>): Promise<void> {
   await asOnlyReader(slot, async () => {
-    const release = await takeLock(lockOfSlot(slot));
+    const release = await takeLock(lockNames.slot(slot));
     if (release !== undefined) await work().finally(release);
   });
 }
@@ -114,17 +94,16 @@ export function hasLostLinkJournal(): Promise<boolean> {
 
 /** The tab and the slot keep the same random mark, until another tab uses the slot. */
 function noteUse(slot: string, wasOwn: boolean): void {
-  const key = `whitewater/${slot}/user`;
-  isLinkJournalForeign = !wasOwn || readItem('localStorage', key) !== readItem('sessionStorage', key);
+  const [ofSlot, ofTab] = webStorage.slotUser(slot);
+  isLinkJournalForeign = !wasOwn || ofSlot.read() !== ofTab.read();
   const mark = createRandomId();
-  if (isLinkJournalForeign && writeItem('localStorage', key, mark)) writeItem('sessionStorage', key, mark);
+  if (isLinkJournalForeign && ofSlot.write(mark)) ofTab.write(mark);
 }
 
 async function findSlot(kind: SlotKind): Promise<string> {
-  const key = `whitewater/${kind}`;
-  const own = readItem('sessionStorage', key);
+  const own = webStorage.slot(kind).read();
   // Another tab can change the journal of a lost slot, so this page must not write to it again.
-  const lock = (slot: string, waitMs = 0): Promise<unknown> => takeLock(lockOfSlot(slot), waitMs, releaseAndReload);
+  const lock = (slot: string, waitMs = 0): Promise<unknown> => takeLock(lockNames.slot(slot), waitMs, releaseAndReload);
   const take = async (slot: string, waitMs = 0): Promise<unknown> =>
     (await lock(slot, waitMs)) ?? asOnlyReader(slot, () => lock(slot));
   if (own !== undefined && (await take(own, RELEASE_TIMEOUT_MS)) !== undefined) {
@@ -134,7 +113,7 @@ async function findSlot(kind: SlotKind): Promise<string> {
   for (let number = 1; number <= MAX_SLOTS; number += 1) {
     const slot = `${kind}-${number}`;
     if ((await take(slot)) === undefined) continue;
-    writeItem('sessionStorage', key, slot);
+    webStorage.slot(kind).write(slot);
     if (kind === 'slot') isBesideOtherTab = number > 1;
     else noteUse(slot, false);
     return slot;

@@ -9,13 +9,14 @@ import {
 } from '../../node-worker/protocol.ts';
 import type { NodeId } from '../../../core/raft/types.ts';
 import { errorMessage } from '../../../core/base/errors.ts';
+import { TimeLimitError, waitFor } from '../browser/wait.ts';
 
-/** How long a worker may take for a call before it counts as broken, in real seconds. */
-const CALL_TIMEOUT_S = 30;
+/** How long a worker may take for a call before it counts as broken, in real milliseconds. */
+const CALL_LIMIT_MS = 30_000;
 
 /**
  * The page's end of a node's worker. A call to a terminated worker would never settle (comlink issue 601). So every
- * call rejects when the worker is terminated, when it breaks, and after {@link CALL_TIMEOUT_S}.
+ * call rejects when the worker is terminated, when it breaks, and after {@link CALL_LIMIT_MS}.
  */
 export class NodeWorkerHandle {
   readonly id: NodeId;
@@ -54,11 +55,8 @@ export class NodeWorkerHandle {
     return this.#lastReport;
   }
 
-  ask<Value>(
-    call: (control: Remote<NodeWorkerControl>) => Promise<Value>,
-    timeoutS: number = CALL_TIMEOUT_S,
-  ): Promise<Value> {
-    return this.#settle(() => call(this.#control), timeoutS);
+  ask<Value>(call: (control: Remote<NodeWorkerControl>) => Promise<Value>, limitMs = CALL_LIMIT_MS): Promise<Value> {
+    return this.#settle(() => call(this.#control), limitMs);
   }
 
   start(options: StartOptions): Promise<Report> {
@@ -80,7 +78,7 @@ export class NodeWorkerHandle {
       this.#onAnswered = resolve;
     });
     this.#grants?.postMessage(grant);
-    return this.#settle(() => answered, CALL_TIMEOUT_S);
+    return this.#settle(() => answered, CALL_LIMIT_MS);
   }
 
   /** Ends the worker, but still takes the reports that it has sent. Writes that are not on the disk yet are lost. */
@@ -108,30 +106,26 @@ export class NodeWorkerHandle {
     this.#onAnswered?.(failure === undefined ? this.#lastReport : endReport(this.#lastReport, failure));
   }
 
-  #fail(reason: string): void {
-    this.#failure ??= new Error(reason);
+  #fail(reason: string, Failure: new (message: string) => Error = Error): Error {
+    this.#failure ??= new Failure(reason);
     for (const reject of this.#pending) reject(this.#failure);
+    return this.#failure;
   }
 
-  async #settle<Value>(ask: () => Promise<Value>, timeoutS: number): Promise<Value> {
+  async #settle<Value>(ask: () => Promise<Value>, limitMs: number): Promise<Value> {
     if (this.#failure !== undefined) throw this.#failure;
-    // Counted by ticks, because time in which the page stands still does not count: in a sleeping computer, or in a debugger.
-    let waitedS = 0;
-    const timer = setInterval(() => {
-      waitedS += 1;
-      if (waitedS === timeoutS) this.#fail(`${this.id}'s worker has not answered for ${waitedS} s.`);
-    }, 1_000);
     let reject: (error: Error) => void = () => undefined;
     const failed = new Promise<never>((_, onFailure) => {
       reject = onFailure;
     });
     this.#pending.add(reject);
     try {
-      return await Promise.race([ask(), failed]);
+      return await waitFor(Promise.race([ask(), failed]), { limitMs });
     } catch (error) {
+      if (error instanceof TimeLimitError)
+        throw this.#fail(`${this.id}'s worker has not answered for ${limitMs / 1_000} s.`, TimeLimitError);
       throw error instanceof Error ? error : new Error(errorMessage(error));
     } finally {
-      clearInterval(timer);
       this.#pending.delete(reject);
     }
   }

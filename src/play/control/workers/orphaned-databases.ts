@@ -2,13 +2,14 @@ import { promisifyRequest } from 'idb-keyval';
 import { takeLock } from '../browser/locks.ts';
 import { transact } from '../browser/transaction.ts';
 import { loadChunk } from '../load-chunk.ts';
-import { deleteDatabase, lockOfCluster } from './node-database.ts';
+import { deleteDatabase } from './node-database.ts';
+import { databaseNames, lockNames } from '../browser/stored-names.ts';
 
-/** The database of a node, or its backup. The group is the name of the cluster. */
-const NODE_DATABASE = /^whitewater\/([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})\/n\d+(?:\/copy)?$/;
+const [UUID, NODE] = ['([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})', 'n\\d+'];
+/** The database of a node, or its backup. The one group that matches is the name of the cluster. */
+const NODE_DATABASE = new RegExp(`^(?:${databaseNames.node(UUID, NODE)}|${databaseNames.copy(UUID, NODE)})$`);
 /** Without Web Locks, a page that is closed leaves the database of its claim behind. Releasing the lock deletes it. */
-const CLAIM = /^whitewater\/cluster\/(.+)\/lock$/;
-const JOURNAL = /^whitewater\/journal\//;
+const CLAIM = new RegExp(`^${databaseNames.lock(lockNames.cluster('(.+)'))}$`);
 
 /**
  * Deletes the databases of clusters that no journal names and no open page has claimed. Pages leave them behind that
@@ -23,17 +24,18 @@ export async function deleteOrphans(): Promise<void> {
   const claimed = names.flatMap((name) => CLAIM.exec(name)?.[1] ?? []);
   const clusters = new Map<string, string[]>(claimed.map((cluster) => [cluster, []]));
   for (const name of names) {
-    const cluster = NODE_DATABASE.exec(name)?.[1];
+    const cluster = NODE_DATABASE.exec(name)?.slice(1).join('');
     if (cluster !== undefined) clusters.set(cluster, [...(clusters.get(cluster) ?? []), name]);
   }
   // An unreadable journal could name any of them. Reading it rejects, so that nothing is deleted.
-  for (const name of names.filter((journal) => JOURNAL.test(journal))) clusters.delete(await clusterOf(name));
+  for (const name of names.filter((journal) => journal.startsWith(databaseNames.journal(''))))
+    clusters.delete(await clusterOf(name));
   for (const [cluster, databases] of clusters) {
-    const release = await takeLock(lockOfCluster(cluster));
+    const release = await takeLock(lockNames.cluster(cluster));
     if (release !== undefined) await Promise.all(databases.map(deleteDatabase)).finally(release);
   }
   // A page that attaches to a real cluster does this too, but may never do so again.
-  if (names.includes('whitewater/recordings')) {
+  if (names.includes(databaseNames.recordings)) {
     const { deleteExpiredRecordings } = await loadChunk(import('../remote/recording/indexed-db-store.ts'));
     await deleteExpiredRecordings();
   }

@@ -1,5 +1,6 @@
 import { errorMessage } from '../../../core/base/errors.ts';
-import { SLOW_STORAGE_MS, type StorageDelay, type StorageIsDelayed } from '../../node-worker/slow-storage.ts';
+import type { StorageDelay, StorageIsDelayed } from '../../node-worker/protocol.ts';
+import { SLOW_STORAGE_MS, TimeLimitError, waitFor } from '../browser/wait.ts';
 import { canUseIndexedDb } from '../browser/indexed-db-check.ts';
 import { holdWorker } from '../browser/page-hold.ts';
 import { describeRoom, describeStorageFailure, isQuotaError } from '../browser/storage-words.ts';
@@ -13,9 +14,6 @@ const BLOCKED = 'This browser blocks storage, so a reload loses your cluster and
 
 const UNSTORED = 'A reload loses this cluster, so save its run with Share and export.';
 const SILENT = `The browser’s storage does not answer. ${UNSTORED}`;
-
-/** How long a new cluster that the person has chosen waits for the storage, in real milliseconds. */
-const START_ANEW_LIMIT_MS = 10_000;
 
 const delays: Readonly<Record<StorageDelay, string>> = {
   slow: 'The browser’s storage is slow. The cluster continues as soon as it answers.',
@@ -102,9 +100,10 @@ export class PageStorage {
       if (obstacle === undefined) this.#remark = await abandonSlot(await takeSlot(kind), deadline.signal);
       return obstacle;
     };
-    const limit = new Promise<string>((resolve) => void setTimeout(resolve, START_ANEW_LIMIT_MS, SILENT));
-    void limit.then(() => deadline.abort());
-    return Promise.race([abandon().catch((error: unknown) => `${errorMessage(error)} ${UNSTORED}`), limit]);
+    return waitFor(abandon()).catch((error: unknown) => {
+      deadline.abort();
+      return error instanceof TimeLimitError ? SILENT : `${errorMessage(error)} ${UNSTORED}`;
+    });
   }
 }
 

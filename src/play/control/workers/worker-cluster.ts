@@ -14,10 +14,11 @@ import type { Replay, RunSession } from '../run/run-session.ts';
 import { BrowserJournal } from './browser-journal.ts';
 import { DeferredEngine } from './deferred-engine.ts';
 import type { FastForwardOptions } from './fast-forward.ts';
-import { copyName, databaseName, releaseCluster } from './node-database.ts';
+import { releaseCluster } from './node-database.ts';
 import { PageStorage } from './page-storage.ts';
 import type { Resume, SimulatedStart } from './worker-engine.ts';
 import { shouldFastForward } from './jump-costs.ts';
+import { databaseNames } from '../browser/stored-names.ts';
 
 /** With this seed the first election needs one candidate and little time, and so does the one after its leader dies. */
 export const DEFAULT_SEED = 77;
@@ -69,7 +70,7 @@ export function createWorkerCluster(opened?: Run | 'last'): ClusterControl {
     journal,
     nameCluster: createRandomId,
     deleteDatabases: async (name, nodes) => {
-      const databases = nodes.flatMap((node) => [databaseName(name, node), copyName(name, node)]);
+      const databases = nodes.flatMap((node) => [databaseNames.node(name, node), databaseNames.copy(name, node)]);
       await Promise.all(databases.map((database) => storage.deleteDatabase(database)));
       releaseCluster(name);
     },

@@ -27,7 +27,7 @@ import { simulateStarts, type StartedNode, startNodes } from './start-nodes.ts';
 export interface WorkerEngineOptions {
   readonly seed: number;
   readonly config: RunConfig;
-  /** Names the databases of the nodes: `whitewater/{cluster}/{node}`. */
+  /** Names the databases of the nodes. */
   readonly cluster: string;
   readonly createWorker: (id: NodeId) => Worker;
   /** True if a killed node's next worker is loaded in advance. Tests that count their workers leave it out. */

@@ -1,6 +1,6 @@
 import { createStore } from 'zustand/vanilla';
 import type { PlaygroundActions } from '../../state/store.ts';
-import { recall, remember } from '../../widgets/memory.ts';
+import { webStorage } from '../../../play/control/browser/stored-names.ts';
 import { isReplacement, readVersions, storeVersion, type Version } from './earlier-versions.ts';
 import { correctRaft, hiddenMistakes, skeleton, withMistake } from './starts.ts';
 
@@ -24,19 +24,19 @@ interface Drafts {
 function readCode(): Pick<Drafts, 'code' | 'mistake' | 'earlier'> {
   const mistake = Math.max(
     0,
-    hiddenMistakes.findIndex((_, place) => String(place) === recall('build.mistake')),
+    hiddenMistakes.findIndex((_, place) => String(place) === webStorage.buildMistake.read()),
   );
   const code = {
-    own: recall('build.own') ?? skeleton,
-    repair: recall('build.repair') ?? withMistake(mistake),
-    correct: recall('build.correct') ?? correctRaft,
+    own: webStorage.buildCode('own').read() ?? skeleton,
+    repair: webStorage.buildCode('repair').read() ?? withMistake(mistake),
+    correct: webStorage.buildCode('correct').read() ?? correctRaft,
   };
   const earlier = { own: readVersions('own'), repair: readVersions('repair'), correct: readVersions('correct') };
   return { code, mistake, earlier };
 }
 
 export const drafts = createStore<Drafts>()(() => ({
-  shown: draftIds.find((id) => id === recall('build.shown')) ?? 'own',
+  shown: draftIds.find((id) => id === webStorage.buildShown.read()) ?? 'own',
   isKept: { own: true, repair: true, correct: true },
   isEarlierKept: { own: true, repair: true, correct: true },
   ...readCode(),
@@ -44,7 +44,7 @@ export const drafts = createStore<Drafts>()(() => ({
 
 // Another tab has changed the code. Without this, the next key in this one would overwrite it.
 addEventListener('storage', ({ key }) => {
-  if (key?.startsWith('whitewater.build.') !== true) return;
+  if (key?.startsWith(webStorage.buildCode('').key) !== true) return;
   const before = drafts.getState();
   const stored = readCode();
   drafts.setState(stored);
@@ -74,7 +74,7 @@ export function shownCode({ code, shown }: Drafts): string {
 }
 
 export function showDraft(shown: DraftId): void {
-  remember('build.shown', shown);
+  webStorage.buildShown.write(shown);
   drafts.setState({ shown });
 }
 
@@ -82,9 +82,9 @@ export function showDraft(shown: DraftId): void {
 export function writeCode(text: string): void {
   const { shown, code, isKept } = drafts.getState();
   // A tab that the browser had suspended can have missed the code of another.
-  if ((recall(`build.${shown}`) ?? code[shown]) !== code[shown]) keepVersion(shown, readCode());
+  if ((webStorage.buildCode(shown).read() ?? code[shown]) !== code[shown]) keepVersion(shown, readCode());
   drafts.setState({
-    isKept: { ...isKept, [shown]: remember(`build.${shown}`, text) },
+    isKept: { ...isKept, [shown]: webStorage.buildCode(shown).write(text) },
     code: { ...code, [shown]: text },
   });
 }
@@ -102,7 +102,7 @@ export function startOver(): void {
 }
 
 function setMistake(mistake: number): void {
-  remember('build.mistake', String(mistake));
+  webStorage.buildMistake.write(String(mistake));
   drafts.setState({ mistake });
 }
 

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { recall, remember } from '../../widgets/memory.ts';
+import { webStorage } from '../../../play/control/browser/stored-names.ts';
 
 /** For each draft. */
 export const MAX_VERSIONS = 10;
@@ -20,7 +20,7 @@ export type Version = v.InferOutput<typeof versionSchema>;
 
 /** The replaced code of a draft, newest first. */
 export function readVersions(draft: string): readonly Version[] {
-  const stored = v.safeParse(storedSchema, recall(`build.earlier.${draft}`));
+  const stored = v.safeParse(storedSchema, webStorage.buildEarlier(draft).read());
   return stored.success ? stored.output : [];
 }
 
@@ -36,10 +36,9 @@ export function storeVersion(draft: string, version: Version): boolean {
   // The longest stays, so that scraps push out no Raft either.
   const longest = versions.reduce((best, one) => (one.code.length > best.code.length ? one : best));
   const newest = versions.filter((one) => one !== longest).slice(0, MAX_VERSIONS - 1);
-  return remember(
-    `build.earlier.${draft}`,
-    JSON.stringify(versions.filter((one) => one === longest || newest.includes(one))),
-  );
+  return webStorage
+    .buildEarlier(draft)
+    .write(JSON.stringify(versions.filter((one) => one === longest || newest.includes(one))));
 }
 
 /** Whether one edit removes much of the code, as a paste over all of it does. Lines that move or become comments are not removed. */

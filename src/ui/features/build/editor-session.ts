@@ -1,5 +1,5 @@
 import { SandboxExaminer } from '../../../exam/browser/sandbox-examiner.ts';
-import { recall, remember } from '../../widgets/memory.ts';
+import { webStorage } from '../../../play/control/browser/stored-names.ts';
 import { BuildSession } from './build-session.ts';
 import { drafts, shownCode } from './drafts.ts';
 
@@ -8,7 +8,7 @@ const PAUSE_MS = 300;
 
 /** The mark outlasts only a tab that crashes. Code that uses up the memory would crash it again after each reload. */
 function markRunning(isRunning: boolean): void {
-  remember('build.running', String(isRunning), 'sessionStorage');
+  webStorage.buildRunning.write(String(isRunning));
 }
 
 export interface EditorSession {
@@ -39,7 +39,7 @@ export function startEditorSession(): EditorSession {
     clearTimeout(timer);
     timer = setTimeout(examine, PAUSE_MS);
   });
-  if (recall('build.running', 'sessionStorage') === 'true') {
+  if (webStorage.buildRunning.read() === 'true') {
     session.hold('The tab ended while this code ran, perhaps for lack of memory. Change the code, or run it again.');
   } else examine();
   return { session, examine };

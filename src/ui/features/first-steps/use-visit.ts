@@ -2,7 +2,7 @@ import { useEffect, useState } from 'react';
 import { hasRun } from '../../../play/control/clock-status.ts';
 import { useActions, usePlaygroundStore, useShown } from '../../state/hooks.ts';
 import type { Playground } from '../../state/store.ts';
-import { recall, remember } from '../../widgets/memory.ts';
+import { webStorage } from '../../../play/control/browser/stored-names.ts';
 import {
   canBeginSteps,
   listTakenSteps,
@@ -15,10 +15,7 @@ import {
   type Visit,
 } from './next-step.ts';
 
-/** The key under which the browser remembers the steps that a person has taken. */
-const MEMORY = 'tried';
-
-const recallDone = (): readonly string[] => (recall(MEMORY) ?? '').split(' ').filter((step) => step !== '');
+const recallDone = (): readonly string[] => (webStorage.tried.read() ?? '').split(' ').filter((step) => step !== '');
 
 /** Only a person's own cluster gets hints, and only at its live end. */
 export function findOwnRun({ clock, opened, cursor, config, liveTimeline }: Playground): RunSoFar | undefined {
@@ -47,7 +44,7 @@ export function useVisit(): readonly [Visit, close: () => void] {
       if (total > before.requests + before.actions) {
         const done = recallDone();
         const added = listTakenSteps(run, before).filter((step) => !done.includes(step));
-        if (added.length > 0) remember(MEMORY, [...done, ...added].join(' '));
+        if (added.length > 0) webStorage.tried.write([...done, ...added].join(' '));
       } else if (total < before.requests + before.actions) {
         const isNewRun = total === 0 && playground.clock.redoable === undefined;
         setVisit(({ done, skipped }) => ({
@@ -60,7 +57,7 @@ export function useVisit(): readonly [Visit, close: () => void] {
     return store.subscribe(follow);
   }, [store]);
   function begin(skipped: RunLength): void {
-    remember(MEMORY, '');
+    webStorage.tried.write('');
     setVisit({ done: [], skipped });
   }
   useShown('first-steps', () => {
@@ -79,7 +76,7 @@ export function useVisit(): readonly [Visit, close: () => void] {
     actions.notify('info', need, { label: 'Start one', accept: () => actions.attempt(startOver) });
   });
   function close(): void {
-    remember(MEMORY, storedSteps.join(' '));
+    webStorage.tried.write(storedSteps.join(' '));
     setVisit({ done: storedSteps, skipped: NOTHING_SKIPPED });
   }
   return [visit, close];

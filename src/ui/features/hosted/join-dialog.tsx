@@ -4,21 +4,17 @@ import { errorMessage } from '../../../core/base/errors.ts';
 import type { HostedStatus } from '../../../play/control/hosted-cluster.ts';
 import { useActions, usePlayground, useShown } from '../../state/hooks.ts';
 import { Button } from '../../widgets/button.tsx';
-import { recall, remember } from '../../widgets/memory.ts';
+import { webStorage } from '../../../play/control/browser/stored-names.ts';
 import { ModalDialog } from '../../widgets/modal-dialog.tsx';
 import { useHosted } from './use-hosted.ts';
 import { explainNoJoins } from './hosted-words.ts';
 import { Translatable } from '../../widgets/translatable.tsx';
 
-/** The keys under which the browser remembers the cluster that it has asked about, and the name that it got. */
-const ASKED = 'asked-to-join';
-const NAME = 'device-name';
-
 /** Asks a guest once for each cluster whether the tab should run a node, and again when the tab has lost its seat. */
 export function JoinDialog() {
   const hosted = useHosted();
   const cluster = usePlayground(({ clock }) => clock.real?.cluster ?? '');
-  const [asked, setAsked] = useState(() => recall(ASKED));
+  const [asked, setAsked] = useState(() => webStorage.askedToJoin.read());
   const [isRequested, setRequested] = useState(false);
   const lostSeat = usePlayground(({ clock }) => clock.real?.lostSeat);
   const [toldSeat, setToldSeat] = useState<string>();
@@ -26,7 +22,7 @@ export function JoinDialog() {
   useShown('join-as-node', () => setRequested(true));
   if (hosted?.isHost === true && asked !== cluster) setAsked(cluster);
   useEffect(() => {
-    if (asked !== undefined) remember(ASKED, asked);
+    if (asked !== undefined) webStorage.askedToJoin.write(asked);
   }, [asked]);
   const close = (): void => {
     setAsked(cluster);
@@ -53,7 +49,7 @@ export function JoinDialog() {
 function JoinForm({ hosted, onDone }: { readonly hosted: HostedStatus; readonly onDone: () => void }) {
   const { clusters } = useActions();
   const id = useId();
-  const [name, setName] = useState(() => recall(NAME) ?? '');
+  const [name, setName] = useState(() => webStorage.deviceName.read() ?? '');
   const [isJoining, setJoining] = useState(false);
   const [failure, setFailure] = useState<string>();
   // The tab's own join can take the last seat.
@@ -64,7 +60,7 @@ function JoinForm({ hosted, onDone }: { readonly hosted: HostedStatus; readonly 
   const join = async (): Promise<void> => {
     setJoining(true);
     setFailure(undefined);
-    remember(NAME, name);
+    webStorage.deviceName.write(name);
     try {
       await clusters.join(false, name.trim() || standardName);
       onDone();

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { recall, remember } from '../../widgets/memory.ts';
+import { webStorage } from '../../../play/control/browser/stored-names.ts';
 
 /** The characters of all boxes that last through a reload. */
 const MAX_STORED_LENGTH = 1_000_000;
@@ -18,7 +18,7 @@ const storedSchema = v.pipe(
 type StoredPastes = v.InferOutput<typeof storedSchema>;
 
 export function readPastes(): StoredPastes | undefined {
-  const stored = v.safeParse(storedSchema, recall('pastes', 'sessionStorage'));
+  const stored = v.safeParse(storedSchema, webStorage.pastes.read());
   return stored.success ? stored.output : undefined;
 }
 
@@ -28,9 +28,8 @@ export function storePastes({ pastes, isRedacted }: StoredPastes, hasDrops: bool
     ? 'The reload has removed the dropped files. Drop them again for the same report.'
     : undefined;
   const length = pastes.reduce((sum, { text }) => sum + text.length, 0);
-  const isKept =
-    length <= MAX_STORED_LENGTH && remember('pastes', JSON.stringify({ pastes, isRedacted, remark }), 'sessionStorage');
+  const isKept = length <= MAX_STORED_LENGTH && webStorage.pastes.write(JSON.stringify({ pastes, isRedacted, remark }));
   // A reload must not report on earlier input.
-  if (!isKept) remember('pastes', '', 'sessionStorage');
+  if (!isKept) webStorage.pastes.write('');
   return isKept;
 }

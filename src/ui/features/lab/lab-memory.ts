@@ -5,7 +5,7 @@ import { regionsSchema } from '../../../core/regions/regions-schema.ts';
 import type { Regions } from '../../../core/regions/regions.ts';
 import { isSameData } from '../../../core/run/world.ts';
 import { isEmbedded } from '../../state/places.ts';
-import { recall, remember } from '../../widgets/memory.ts';
+import { webStorage } from '../../../play/control/browser/stored-names.ts';
 import { labAddress, type LabChoice, MAX_NODES } from './lab-address.ts';
 import { type LabDraft, numberFields } from './lab-draft.ts';
 
@@ -41,7 +41,7 @@ const memorySchema = v.pipe(
 );
 
 export function recallLab(): LabMemory {
-  const stored = v.safeParse(memorySchema, isEmbedded() ? undefined : recall('lab', 'sessionStorage'));
+  const stored = v.safeParse(memorySchema, isEmbedded() ? undefined : webStorage.lab.read());
   return stored.success ? stored.output : { draft: {}, seen: {} };
 }
 
@@ -49,7 +49,7 @@ export const labMemoryStore = createStore<LabMemory>(recallLab);
 
 export function rememberLab(change: Partial<LabMemory>): void {
   labMemoryStore.setState(change);
-  if (!isEmbedded()) remember('lab', JSON.stringify(labMemoryStore.getState()), 'sessionStorage');
+  if (!isEmbedded()) webStorage.lab.write(JSON.stringify(labMemoryStore.getState()));
 }
 
 /**

@@ -1,6 +1,6 @@
 import * as v from 'valibot';
 import { createStore } from 'zustand/vanilla';
-import { recall, remember } from '../../widgets/memory.ts';
+import { webStorage } from '../../../play/control/browser/stored-names.ts';
 
 /** The story of a file or a link is at `#/learn/story`, followed by its file if that fits into a link. */
 export const OWN_STORY_ID = 'story';
@@ -21,12 +21,12 @@ type OwnStory = v.InferOutput<typeof savedSchema>;
 
 /** The last story that this tab opened from a file or a link. */
 export const ownStoryStore = createStore<OwnStory | undefined>(() => {
-  const saved = v.safeParse(savedSchema, recall('own-story', 'sessionStorage'));
+  const saved = v.safeParse(savedSchema, webStorage.ownStory.read());
   return saved.success ? saved.output : undefined;
 });
 
 /** Keeps it for a reload, too. */
 export function keepOwnStory(own: OwnStory): void {
   ownStoryStore.setState(own, true);
-  remember('own-story', JSON.stringify(own), 'sessionStorage');
+  webStorage.ownStory.write(JSON.stringify(own));
 }

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { recall, remember } from '../../widgets/memory.ts';
+import { webStorage } from '../../../play/control/browser/stored-names.ts';
 import { countRevisions, updateBookmark } from './chapter-revisions.ts';
 import { type BuiltInStory, type Chapter, chapters } from './chapters.ts';
 import { betterOf, scoreOf } from './score.ts';
@@ -38,12 +38,15 @@ const earlierTitles: Readonly<Record<string, string>> = {
 };
 
 export function readProgress({ id }: BuiltInStory): Progress {
-  const saved = v.safeParse(savedSchema, recall(`chapter.${id}`));
+  const saved = v.safeParse(savedSchema, webStorage.chapter(id).read());
   if (saved.success) {
     const { revision, ...progress } = saved.output;
     return { ...progress, ...updateBookmark(id, progress, revision) };
   }
-  return { ...START, isDone: (recall('learned') ?? '').split('\n').some((title) => title === earlierTitles[id]) };
+  return {
+    ...START,
+    isDone: (webStorage.oldLearned.read() ?? '').split('\n').some((title) => title === earlierTitles[id]),
+  };
 }
 
 /**
@@ -57,19 +60,19 @@ export function saveProgress(chapter: BuiltInStory, { step, answers: own }: Book
     step < chapter.story.steps.length
       ? { ...before, step, answers }
       : { ...START, isDone: true, score: betterOf(before.score, scoreOf(chapter.story, answers)) };
-  remember(`chapter.${chapter.id}`, JSON.stringify({ ...progress, revision: countRevisions(chapter.id) }));
+  webStorage.chapter(chapter.id).write(JSON.stringify({ ...progress, revision: countRevisions(chapter.id) }));
   // An incident leaves the place in the course as it is.
-  if (chapters.some(({ id }) => id === chapter.id)) remember('last-chapter', chapter.id);
+  if (chapters.some(({ id }) => id === chapter.id)) webStorage.lastChapter.write(chapter.id);
 }
 
 /** False if the browser blocks its storage, or has no room left. Only a write can tell. */
 export function canSaveProgress(): boolean {
-  return remember('last-chapter', recall('last-chapter') ?? '');
+  return webStorage.lastChapter.write(webStorage.lastChapter.read() ?? '');
 }
 
 /** The first unfinished chapter, from the one that was open last. Undefined if all are done. */
 export function findNextChapter(): Chapter | undefined {
-  const last = chapters.find(({ id }) => id === recall('last-chapter'))?.number ?? 1;
+  const last = chapters.find(({ id }) => id === webStorage.lastChapter.read())?.number ?? 1;
   const unfinished = chapters.filter((chapter) => !readProgress(chapter).isDone);
   return unfinished.find(({ number }) => number >= last) ?? unfinished[0];
 }

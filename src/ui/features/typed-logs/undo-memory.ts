@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { recall, remember } from '../../widgets/memory.ts';
+import { webStorage } from '../../../play/control/browser/stored-names.ts';
 
 /** The characters of the steps in each direction that last through a reload. */
 const MAX_STORED_LENGTH = 200_000;
@@ -11,13 +11,13 @@ const storedSchema = v.pipe(v.string(), v.parseJson(), v.object({ text: v.string
 
 /** The steps around this text, if the tab has edited it last. */
 export function readSteps(text: string): Steps {
-  const stored = v.safeParse(storedSchema, recall('typed-steps', 'sessionStorage'));
+  const stored = v.safeParse(storedSchema, webStorage.typedSteps.read());
   return stored.success && stored.output.text === text ? stored.output : { past: [], future: [] };
 }
 
 export function storeSteps(text: string, { past, future }: Steps): void {
   const stored = { text, past: takeFitting(past.toReversed()).reverse(), future: takeFitting(future) };
-  remember('typed-steps', JSON.stringify(stored), 'sessionStorage');
+  webStorage.typedSteps.write(JSON.stringify(stored));
 }
 
 function takeFitting(steps: readonly string[]): string[] {

@@ -24,6 +24,7 @@ import { changeView, NEW_CLUSTER_VIEW, setView, viewOf } from '../tab-view.ts';
 import { errorMessage } from '../../../core/base/errors.ts';
 import { saveClosedTabs, type SavedRunRef, savedRunOf } from './slot-runs.ts';
 import { nameInTitle } from './run-titles.ts';
+import { TaskQueue } from '../../../core/base/task-queue.ts';
 
 /** The number of events before a branch that are compared with its parent. An earlier difference changes these, too. */
 const COMPARED_EVENTS = 2_000;
@@ -42,8 +43,7 @@ interface SavedRunsOptions {
 export class SavedRuns {
   readonly list: RunList;
   readonly #options: SavedRunsOptions;
-  /** Settles when all work so far is done. */
-  #idle: Promise<unknown> = Promise.resolve();
+  readonly #tasks = new TaskQueue();
   /** A saved run with actions that the page does not show, after Undo or because another tab has continued it. */
   #longerId: string | undefined;
 
@@ -66,7 +66,7 @@ export class SavedRuns {
 
   /** Resolves to true if a run other than the present one is saved, once all work so far is done. */
   hasOtherRun(): Promise<boolean> {
-    return this.#exclusive(async () => {
+    return this.#tasks.run(async () => {
       // The panel of the runs reports a failure, and a person makes room there.
       await saveClosedTabs(this.list).catch(() => undefined);
       return (await this.list.read()).runs.some(({ id }) => id !== this.presentId);
@@ -75,12 +75,12 @@ export class SavedRuns {
 
   /** Saves the clusters of tabs that have been closed, because a new page restores only one of them. */
   saveClosedTabs(): Promise<void> {
-    return this.#exclusive(() => saveClosedTabs(this.list));
+    return this.#tasks.run(() => saveClosedTabs(this.list));
   }
 
   /** Saves how far the present run has come, if the page shows a run of its own. */
   savePresent(): Promise<void> {
-    return this.#exclusive(() => this.#savePresent());
+    return this.#tasks.run(() => this.#savePresent());
   }
 
   /**
@@ -89,7 +89,7 @@ export class SavedRuns {
    */
   saveChanges(): Promise<boolean> {
     const shown = this.#options.store.getState();
-    return this.#exclusive(() => this.#saveChanges(shown));
+    return this.#tasks.run(() => this.#saveChanges(shown));
   }
 
   /**
@@ -97,7 +97,7 @@ export class SavedRuns {
    * `recorded` run that the work begins to replay is saved whole, because the replay can end early.
    */
   replace<Result>(work: (control: ReplacingControl) => Promise<Result>, recorded?: Run): Promise<Result> {
-    return this.#exclusive(async () => {
+    return this.#tasks.run(async () => {
       const run = await this.#presentRun();
       if (run !== undefined && (this.#present.id !== undefined || hasOwnActions(run))) await this.#savePresent();
       const result = await work(this.#control);
@@ -120,7 +120,7 @@ export class SavedRuns {
 
   /** Shows a saved run at its end, in place of the page's own cluster. */
   open(saved: ListedRun): Promise<void> {
-    return this.#exclusive(async () => {
+    return this.#tasks.run(async () => {
       requireRun(saved);
       await this.#savePresent();
       if (this.#isFileShown) {
@@ -138,7 +138,7 @@ export class SavedRuns {
   /** Begins a run that is the same as the present one up to that point. `purpose` is the action that follows. */
   branch(point: BranchPoint, purpose?: Action): Promise<void> {
     const { timeline } = this.#options.store.getState();
-    return this.#exclusive(async () => {
+    return this.#tasks.run(async () => {
       const run = await this.#control.run();
       const branch = branchFrom(run, timeline, point);
       if ('error' in branch) throw new ClusterError(branch.error);
@@ -168,10 +168,12 @@ export class SavedRuns {
     const show = (shownId: string, changeList: () => Promise<void>): void => {
       // Twice, because a save in progress can both read and set it.
       this.#present.id = shownId;
-      this.#exclusive(() => {
-        this.#present.id = shownId;
-        return changeList();
-      }).catch((error: unknown) => this.#options.actions.notify('problem', errorMessage(error)));
+      this.#tasks
+        .run(() => {
+          this.#present.id = shownId;
+          return changeList();
+        })
+        .catch((error: unknown) => this.#options.actions.notify('problem', errorMessage(error)));
     };
     return {
       onUndo: () =>
@@ -288,12 +290,6 @@ export class SavedRuns {
     if (different === undefined) return;
     const how = describeDifference(parent, branch, different);
     this.#options.actions.notify('problem', `The branch did not begin as its parent did, which is a bug. ${how}`);
-  }
-
-  #exclusive<Result>(work: () => Promise<Result>): Promise<Result> {
-    const done = this.#idle.then(work);
-    this.#idle = done.catch(() => undefined);
-    return done;
   }
 }
 

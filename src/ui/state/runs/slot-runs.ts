@@ -5,7 +5,7 @@ import { digestActions } from '../../../play/control/run/run-digest.ts';
 import type { RunList } from '../../../play/control/run/run-list.ts';
 import { hasOwnActions } from '../../../play/control/run/run-name.ts';
 import { listOtherSlots } from '../../../play/control/workers/browser-journal.ts';
-import { recall, remember } from '../../widgets/memory.ts';
+import { webStorage } from '../../../play/control/browser/stored-names.ts';
 
 /** The saved run that a cluster continues. */
 export interface SavedRunRef {
@@ -16,17 +16,16 @@ export interface SavedRunRef {
 
 /** Remembers which saved run the cluster of a slot continues. A later page with the same slot restores the same cluster. */
 export function savedRunOf(slot: string): Required<SavedRunRef> & { isSaved(run: Run): boolean } {
-  const [idKey, stateKey] = [`saved-run/${slot}`, `saved-slot/${slot}`];
   return {
     get id() {
-      const id = recall(idKey);
+      const id = webStorage.savedRun(slot).read();
       return id === '' ? undefined : id;
     },
     set id(id) {
-      remember(idKey, id ?? '');
+      webStorage.savedRun(slot).write(id ?? '');
     },
-    noteSaved: (run) => void remember(stateKey, stateOf(run)),
-    isSaved: (run) => [stateOf(run), stateInVersion2(run)].includes(recall(stateKey) ?? ''),
+    noteSaved: (run) => void webStorage.savedSlot(slot).write(stateOf(run)),
+    isSaved: (run) => [stateOf(run), stateInVersion2(run)].includes(webStorage.savedSlot(slot).read() ?? ''),
   };
 }
 

@@ -6,7 +6,7 @@ import { MAX_TABLE_BYTES, readRoundTripFile, readRoundTrips } from '../../../cor
 import type { RoundTripTable } from '../../../core/regions/regions.ts';
 import { describeReading, type TableReading } from '../../../core/regions/table-reading.ts';
 import { Button } from '../../widgets/button.tsx';
-import { recall, remember } from '../../widgets/memory.ts';
+import { webStorage } from '../../../play/control/browser/stored-names.ts';
 
 interface OwnTableProps {
   readonly table: RoundTripTable | undefined;
@@ -33,12 +33,12 @@ export function OwnTable({ table, onChange }: OwnTableProps) {
     onChange(read.table);
   };
   // A preset, a file, a closed dialog and a reload all take the text out of the box.
-  const [typed, setTyped] = useState(() => recall('round-trips', 'sessionStorage') ?? '');
+  const [typed, setTyped] = useState(() => webStorage.roundTrips.read() ?? '');
   const type = (next: string): void => {
     take(next);
     if (next.length > MAX_TABLE_BYTES) return;
     setTyped(next);
-    remember('round-trips', next, 'sessionStorage');
+    webStorage.roundTrips.write(next);
   };
   const restore = (): void => {
     take(typed);

@@ -2,8 +2,8 @@ import { expect, it } from 'vitest';
 import { defaultRunConfig } from '../../../../src/core/run/run.ts';
 import { Simulator } from '../../../../src/core/sim/simulator.ts';
 import { readDatabases } from '../../../../src/play/control/workers/database-access.ts';
-import { databaseName } from '../../../../src/play/control/workers/node-database.ts';
 import { ThreadWorker } from '../../../support/thread-worker.ts';
+import { databaseNames } from '../../../../src/play/control/browser/stored-names.ts';
 
 /** Reads three disks, of which that of n2 is damaged. `breaks` says whether the worker with that number breaks. */
 async function read(breaks = (_number: number) => false) {
@@ -12,7 +12,7 @@ async function read(breaks = (_number: number) => false) {
   simulator.act({ type: 'kill', node: 'n2' });
   simulator.act({ type: 'damage-disk', node: 'n2', damage: { type: 'flip-byte', record: 'state' } });
   const { disks } = simulator;
-  const databases = new Map([...disks].map(([node, disk]) => [databaseName('one', node), disk]));
+  const databases = new Map([...disks].map(([node, disk]) => [databaseNames.node('one', node), disk]));
   let workers = 0;
   const contents = await readDatabases(['n1', 'n2', 'n3'], 'one', (name) => {
     const worker = new ThreadWorker(name, databases);

@@ -7,7 +7,7 @@ import { explainAnswer } from '../../../../src/ui/features/learn/practice/explai
 import { idOfRound, readRound, roundAfter } from '../../../../src/ui/features/learn/practice/practice-address.ts';
 import { QuestionSheet } from '../../../../src/ui/features/learn/practice/question-sheet.tsx';
 import { NOT_BEGUN, recallRound } from '../../../../src/ui/features/learn/practice/round-progress.ts';
-import { remember } from '../../../../src/ui/widgets/memory.ts';
+import { webStorage } from '../../../../src/play/control/browser/stored-names.ts';
 
 describe.each(topics)('in each scenario of %s', (topic) => {
   const questions = Array.from({ length: 2 * QUESTIONS_PER_SET }, (_, at) => drawQuestion(topic, 1, at + 1));
@@ -65,6 +65,6 @@ it('the round after the highest seed has an address', () => {
 });
 
 it.each(['{', 'null', '{"place":3,"answers":[]}'])('starts a round again if its progress is %s', (stored) => {
-  remember('practice-votes-1', stored, 'sessionStorage');
+  webStorage.practice('votes', 1).write(stored);
   expect(recallRound({ topic: 'votes', seed: 1 })).toEqual(NOT_BEGUN);
 });

@@ -2,13 +2,11 @@ import { createStore } from 'idb-keyval';
 import * as v from 'valibot';
 import { takeLock } from '../../browser/locks.ts';
 import { transact } from '../../browser/transaction.ts';
-import { readItem, writeItem } from '../../browser/web-storage.ts';
+import { databaseNames, lockNames, webStorage } from '../../browser/stored-names.ts';
 import { deleteExpired } from './expiry.ts';
 import type { StoredHead } from './recording-format.ts';
 import type { PartChanges, RecordingStore } from './recording-store.ts';
 
-const DATABASE = 'whitewater/recordings';
-const OWN_KEY = 'whitewater.recording';
 /** The page before a reload can still have its lock for a moment, milliseconds. */
 const RELEASE_WAIT_MS = 2_000;
 
@@ -20,12 +18,11 @@ const storedHeadSchema = v.object({
   sealed: bytesSchema,
 });
 
-const lockOf = (id: string): string => `${DATABASE}/${id}`;
 const startingWith = (prefix: string): IDBKeyRange => IDBKeyRange.bound(prefix, `${prefix}\uFFFF`);
 
 /** The recordings in IndexedDB, under the keys `head/ID` and `part/ID/NUMBER`. */
 class IndexedDbStore implements RecordingStore {
-  readonly #store = createStore(DATABASE, 'recordings');
+  readonly #store = createStore(databaseNames.recordings, 'recordings');
   /** The recordings whose lock the browser has taken away. Another page may write them now. */
   readonly #lost = new Set<string>();
   readonly #claimed = new Set<string>();
@@ -34,11 +31,11 @@ class IndexedDbStore implements RecordingStore {
   readonly #listeners = new Set<() => void>();
 
   get ownId(): string | undefined {
-    return readItem('sessionStorage', OWN_KEY);
+    return webStorage.recording.read();
   }
 
   set ownId(id: string | undefined) {
-    writeItem('sessionStorage', OWN_KEY, id ?? '');
+    webStorage.recording.write(id ?? '');
   }
 
   /** Calls the listener whenever this page has given up its claim to a recording. */
@@ -96,7 +93,9 @@ class IndexedDbStore implements RecordingStore {
 
   async claim(id: string): Promise<(() => void) | undefined> {
     await Promise.allSettled([this.#questions.get(id)]);
-    const release = await takeLock(lockOf(id), id === this.ownId ? RELEASE_WAIT_MS : 0, () => this.#lost.add(id));
+    const release = await takeLock(lockNames.recording(id), id === this.ownId ? RELEASE_WAIT_MS : 0, () =>
+      this.#lost.add(id),
+    );
     if (release === undefined) return undefined;
     this.#lost.delete(id);
     this.#claimed.add(id);
@@ -109,7 +108,8 @@ class IndexedDbStore implements RecordingStore {
 
   async isClaimed(id: string): Promise<boolean> {
     if (this.#claimed.has(id)) return true;
-    const answer = this.#questions.get(id) ?? isLocked(lockOf(id)).finally(() => this.#questions.delete(id));
+    const answer =
+      this.#questions.get(id) ?? isLocked(lockNames.recording(id)).finally(() => this.#questions.delete(id));
     this.#questions.set(id, answer);
     return answer;
   }

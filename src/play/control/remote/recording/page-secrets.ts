@@ -1,14 +1,6 @@
-import { readItem, writeItem } from '../../browser/web-storage.ts';
-import { TOKEN_PREFIX } from '../served-page.ts';
+import { webStorage } from '../../browser/stored-names.ts';
 
 // The secrets from which a page derives the keys of recordings. This file has no cipher, so that a page without secrets loads none.
-
-/** In local storage, so that a closed tab returns through the bare address. */
-export const INVITATION_KEY = 'whitewater.invitation';
-/** In local storage, beside the invitation. */
-export const HOST_SECRET_KEY = 'whitewater.host-secret';
-/** In local storage: the keys of the recordings of replaced invitations, in hex, with a space between two. */
-const KEPT_KEYS_KEY = 'whitewater.recording-keys';
 
 /** The storage can have lost or replaced these since the page attached. */
 const used = { invitations: new Set<string>(), tokens: new Set<string>() };
@@ -19,34 +11,37 @@ export function noteUsedSecret(secret: string, isInvitation: boolean): void {
 
 /** The secret need not be valid, and the server is not asked, because a new cluster refuses the secret of the last one. */
 export function hasHostSecret(): boolean {
-  return (readItem('localStorage', HOST_SECRET_KEY) ?? '') !== '';
+  return (webStorage.hostSecret.read() ?? '') !== '';
 }
 
 export function listInvitations(): readonly string[] {
-  return withoutEmpty([readItem('localStorage', INVITATION_KEY), ...used.invitations]);
+  return withoutEmpty([webStorage.invitation.read(), ...used.invitations]);
 }
 
 /** The tokens of this tab for clusters that are not hosted. */
 export function listTokens(): readonly string[] {
-  const stored = listSessionKeys().filter((key) => key.startsWith(TOKEN_PREFIX));
-  return withoutEmpty([...stored.map((key) => readItem('sessionStorage', key)), ...used.tokens]);
+  return withoutEmpty([...readStoredTokens(), ...used.tokens]);
 }
 
+/** The keys of the recordings of replaced invitations, in hex. */
 export function readKeptKeys(): readonly string[] {
-  return readItem('localStorage', KEPT_KEYS_KEY)?.match(/\b[\da-f]{64}\b/g) ?? [];
+  return webStorage.recordingKeys.read()?.match(/\b[\da-f]{64}\b/g) ?? [];
 }
 
 export function writeKeptKeys(keys: readonly string[]): void {
-  writeItem('localStorage', KEPT_KEYS_KEY, withoutEmpty(keys).join(' '));
+  webStorage.recordingKeys.write(withoutEmpty(keys).join(' '));
 }
 
 export function canDecryptRecordings(): boolean {
   return listInvitations().length + listTokens().length + readKeptKeys().length > 0;
 }
 
-function listSessionKeys(): readonly string[] {
+function readStoredTokens(): readonly (string | undefined)[] {
   try {
-    return Object.keys(sessionStorage);
+    const { key: prefix } = webStorage.token('');
+    return Object.keys(sessionStorage).map((key) =>
+      key.startsWith(prefix) ? webStorage.token(key.slice(prefix.length)).read() : undefined,
+    );
   } catch {
     // The browser blocks the storage.
     return [];

@@ -7,8 +7,9 @@ import { deleteExpired } from './expiry.ts';
 import { HAS_HOLE } from './holes.ts';
 import { formatIdentity, isSameIdentity } from './recording-identity.ts';
 import type { RecordingStore } from './recording-store.ts';
-import { type ContinuedRecording, RecordingOpener, withinLimit } from './recording-opener.ts';
+import { type ContinuedRecording, RecordingOpener } from './recording-opener.ts';
 import type { RecordingWriter } from './recording-writer.ts';
+import { waitFor } from '../../browser/wait.ts';
 
 const ADVICE = 'save it with Share and export';
 const DAMAGED = 'A new timeline starts. Runs has an earlier one, but that is damaged.';
@@ -60,7 +61,7 @@ export class RecordingCoordinator {
       const last = lastWriters.get(store);
       if (last?.identity !== undefined && isSameIdentity(last.identity, identity)) {
         this.#suspended = { writer: last, opener: this.#opener };
-        await withinLimit(last.suspend());
+        await waitFor(last.suspend());
       }
       const found = await this.#opener.find(identity, nowUs);
       if (found.type === 'damaged') this.#tellProblem(DAMAGED);

@@ -9,11 +9,10 @@ import { deriveBoth } from './recording-keys.ts';
 import type { RecordingStore } from './recording-store.ts';
 import { readRecording, type RestoredRecording } from './restore-recording.ts';
 import { isKept, type OpenedRecording, openRecording } from './stored-recording.ts';
+import { waitFor } from '../../browser/wait.ts';
 
 /** A recording goes on if the page returns within this time. */
 const MAX_ABSENCE_MS = 3_600_000;
-/** A storage that does not answer must not keep the page from its cluster. */
-const MAX_WAIT_MS = 10_000;
 
 /** A recording that only this page may write, until it calls `release`. */
 export interface ClaimedRecording {
@@ -82,7 +81,7 @@ export class RecordingOpener {
     if (isDamaged) return { type: 'damaged' };
     const ended = candidates.filter((one) => !canContinue(one) && Date.now() <= (findExpiryMs(one.stored) ?? Infinity));
     for (const { id, stored } of ended.sort((one, other) => other.stored.savedMs - one.stored.savedMs)) {
-      if (!(await withinLimit(this.#store.isClaimed(id)))) return { type: 'ended', savedMs: stored.savedMs };
+      if (!(await waitFor(this.#store.isClaimed(id)))) return { type: 'ended', savedMs: stored.savedMs };
     }
     return { type: 'none' };
   }
@@ -113,7 +112,7 @@ export class RecordingOpener {
   }
 
   async #list(): Promise<readonly Candidate[]> {
-    return [...(await withinLimit(this.#store.readHeads()))].flatMap(([id, stored]) => {
+    return [...(await waitFor(this.#store.readHeads()))].flatMap(([id, stored]) => {
       const opened = openRecording(stored, this.#ciphers);
       return opened === undefined ? [] : { id, ...opened };
     });
@@ -125,7 +124,7 @@ export class RecordingOpener {
     try {
       // Its last page can have written to it until now.
       const found = (await this.#list()).find((one) => one.id === id);
-      const parts = await withinLimit(this.#store.readParts(id));
+      const parts = await waitFor(this.#store.readParts(id));
       const restored = found && (await readRecording(found.head, parts, found.cipher));
       if (found === undefined || restored === undefined) {
         release();
@@ -142,14 +141,8 @@ export class RecordingOpener {
     }
   }
 
-  async #claim(id: string): Promise<(() => void) | undefined> {
-    const claiming = this.#store.claim(id);
-    try {
-      return await withinLimit(claiming);
-    } catch (error) {
-      claiming.then((release) => release?.()).catch(() => undefined);
-      throw error;
-    }
+  #claim(id: string): Promise<(() => void) | undefined> {
+    return waitFor(this.#store.claim(id), { onLate: (release) => release?.() });
   }
 }
 
@@ -160,12 +153,4 @@ export class RecordingOpener {
 function findOriginUs({ stored, head }: Candidate, nowUs: number): number {
   const { untilUs, savedUs } = head;
   return nowUs - Math.max(savedUs + Math.max(0, Date.now() - stored.savedMs) * 1_000, untilUs + 1);
-}
-
-/** Rejects if the storage does not answer in time. */
-export function withinLimit<Value>(answer: Promise<Value>): Promise<Value> {
-  return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => reject(new Error('It does not answer')), MAX_WAIT_MS);
-    void answer.then(resolve, reject).finally(() => clearTimeout(timer));
-  });
 }

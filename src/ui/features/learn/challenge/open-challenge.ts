@@ -22,7 +22,7 @@ import {
   toRunView,
   viewOf,
 } from '../../../state/tab-view.ts';
-import { recall } from '../../../widgets/memory.ts';
+import { webStorage } from '../../../../play/control/browser/stored-names.ts';
 import { ChallengeSession, type ChallengePage } from './challenge-session.ts';
 import { taskIdOf } from './results.ts';
 
@@ -106,7 +106,7 @@ export async function resumeChallenge(startPage: StartPage<ChallengePage>, view:
   const page = startPage(control, view);
   await page.actions.outOfSight(async () => {
     const { verdict } = await beginSession(page, task, checked.run.untilUs, view.origin);
-    if (verdict.win === undefined && recall('playing', 'sessionStorage') !== 'false') {
+    if (verdict.win === undefined && webStorage.playing.read() !== 'false') {
       await control.play({ staysByHand: true });
     }
   });

@@ -3,12 +3,12 @@ import { type Challenge, parseChallenge } from '../../../../learn/challenges/cha
 import { ladder } from '../../../../learn/library.ts';
 import { isSameData } from '../../../../core/run/world.ts';
 import { digestData } from '../../../../play/control/run/run-digest.ts';
-import { recall, remember } from '../../../widgets/memory.ts';
+import { webStorage } from '../../../../play/control/browser/stored-names.ts';
 import { earlierResultKeys } from './earlier-result-keys.ts';
 
 /** The fewest moves in which a built-in challenge was solved in this browser. */
 export function recallBestMoves(id: string): number | undefined {
-  const stored = [recall(`challenge.${id}`), recall(`challenge-result/${earlierResultKeys[id]}`)];
+  const stored = [webStorage.challenge(id).read(), webStorage.oldResult(earlierResultKeys[id] ?? '').read()];
   const moves = stored.filter((text = '') => /^\d+$/.test(text)).map(Number);
   return moves.length === 0 ? undefined : Math.min(...moves);
 }
@@ -19,7 +19,7 @@ export function recallBestMoves(id: string): number | undefined {
  */
 export function saveResult(challenge: Challenge, moves: number): void {
   const id = ladder.find(({ yaml }) => isSameData(rulesOf(parseChallenge(yaml)), rulesOf(challenge)))?.id;
-  if (id !== undefined) remember(`challenge.${id}`, String(Math.min(moves, recallBestMoves(id) ?? moves)));
+  if (id !== undefined) webStorage.challenge(id).write(String(Math.min(moves, recallBestMoves(id) ?? moves)));
 }
 
 /** Equal for the files of one challenge whose other words differ. Homework is not the challenge from which it was made. */

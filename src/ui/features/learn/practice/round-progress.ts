@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { QUESTIONS_PER_SET } from '../../../../learn/practice/question.ts';
-import { recall, remember } from '../../../widgets/memory.ts';
-import { idOfRound, type Round } from './practice-address.ts';
+import { webStorage } from '../../../../play/control/browser/stored-names.ts';
+import type { Round } from './practice-address.ts';
 
 export interface RoundProgress {
   /** The question shown, from 0. The result follows the last one. */
@@ -21,10 +21,10 @@ const storedSchema = v.pipe(
 );
 
 export function recallRound(round: Round): RoundProgress {
-  const stored = v.safeParse(storedSchema, recall(idOfRound(round), 'sessionStorage'));
+  const stored = v.safeParse(storedSchema, webStorage.practice(round.topic, round.seed).read());
   return stored.success ? stored.output : NOT_BEGUN;
 }
 
 export function rememberRound(round: Round, progress: RoundProgress): void {
-  remember(idOfRound(round), JSON.stringify(progress), 'sessionStorage');
+  webStorage.practice(round.topic, round.seed).write(JSON.stringify(progress));
 }

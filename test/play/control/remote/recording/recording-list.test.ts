@@ -4,11 +4,7 @@ import { defaultRunConfig } from '../../../../../src/core/run/run.ts';
 import { Simulator } from '../../../../../src/core/sim/simulator.ts';
 import type { TimelineEvent } from '../../../../../src/core/timeline/events/event.ts';
 import { deleteExpired } from '../../../../../src/play/control/remote/recording/expiry.ts';
-import {
-  HOST_SECRET_KEY,
-  INVITATION_KEY,
-  readKeptKeys,
-} from '../../../../../src/play/control/remote/recording/page-secrets.ts';
+import { readKeptKeys } from '../../../../../src/play/control/remote/recording/page-secrets.ts';
 import { RecordingWriter } from '../../../../../src/play/control/remote/recording/recording-writer.ts';
 import { RecordingCipher } from '../../../../../src/play/control/remote/recording/recording-format.ts';
 import { keepKeysBefore } from '../../../../../src/play/control/remote/recording/recording-keys.ts';
@@ -16,6 +12,7 @@ import { RecordingList } from '../../../../../src/play/control/remote/recording/
 import { RecordingOpener } from '../../../../../src/play/control/remote/recording/recording-opener.ts';
 import { stubStorage } from '../../../../promises/stub-storage.ts';
 import { MemoryRecordings } from './memory-recordings.ts';
+import { webStorage } from '../../../../../src/play/control/browser/stored-names.ts';
 
 const DAY_MS = 86_400_000;
 const INVITATION = 'the invitation';
@@ -41,7 +38,7 @@ beforeEach(() => {
   vi.useFakeTimers({ toFake: ['Date'] });
   browser = new MemoryRecordings();
   list = new RecordingList(browser.openPage());
-  items = stubStorage().set(INVITATION_KEY, INVITATION).set(HOST_SECRET_KEY, 'valid or not');
+  items = stubStorage().set(webStorage.invitation.key, INVITATION).set(webStorage.hostSecret.key, 'valid or not');
 });
 afterEach(() => {
   vi.useRealTimers();
@@ -117,7 +114,7 @@ it('the list decrypts no events, and leaves out a recording that an open page wr
 it('the key of a replaced invitation stays until its last recording is deleted, and returns with Undo', async () => {
   const [first, second] = [await record(kill), await record(kill)];
   keepKeysBefore('the next one', true);
-  items.set(INVITATION_KEY, 'the next one');
+  items.set(webStorage.invitation.key, 'the next one');
   expect(JSON.stringify([...items])).not.toContain(INVITATION);
   const { clock } = await (await list.open(first, 'Lesson')).status();
   expect(clock.file).toMatchObject({ name: 'Lesson', origin: 'real', deviceNames: { n1: 'lectern' } });
@@ -158,10 +155,10 @@ describe('The browser of a guest', () => {
   const listIds = async (): Promise<readonly string[]> => (await list.read()).recordings.map(({ id }) => id);
   const openNext = (isHost = false): void => {
     keepKeysBefore('the next one', isHost);
-    items.set(INVITATION_KEY, 'the next one');
+    items.set(webStorage.invitation.key, 'the next one');
   };
   const recordAsGuest = (): Promise<string> => {
-    items.delete(HOST_SECRET_KEY);
+    items.delete(webStorage.hostSecret.key);
     return record(kill);
   };
 
@@ -196,7 +193,7 @@ describe('The browser of a guest', () => {
 
   it('keeps the key if it turns out to be that of the host', async () => {
     const id = await recordAsGuest();
-    items.set(HOST_SECRET_KEY, 'valid or not');
+    items.set(webStorage.hostSecret.key, 'valid or not');
     const found = await new RecordingOpener(browser.openPage(), INVITATION, true).find(
       'cluster',
       () => Date.now() * 1e3,
