@@ -186,7 +186,9 @@ async function startServed(): Promise<void> {
 async function startHosted(): Promise<void> {
   // A guest's events can keep the whole page too busy to respond, so this one connects to no guest.
   if (new URLSearchParams(location.search).has('start-over')) {
-    showSentence('This page shows no cluster. In the host’s browser, it offers to start over.');
+    showSentence(
+      'This page shows no cluster. It offers to start over in the host’s browser, at the address that the host’s terminal names.',
+    );
     offerStartOver();
     return;
   }

@@ -51,7 +51,7 @@ describe('A parent', () => {
 });
 
 /** The host's page, on sockets without a network. */
-async function openHostPage() {
+async function openHostPage(servedAt = HOST) {
   const sockets = new Map<string, FakeSocket>();
   const socketOf = (address: string): FakeSocket => sockets.get(`ws://${address}/machine`) ?? expect.unreachable();
   const openSocket = (url: string): FakeSocket => {
@@ -71,13 +71,41 @@ async function openHostPage() {
     socket.receive({ type: 'welcome', proof, isHost: address !== GUEST });
     tell(address, {});
   };
-  const connected = HostedLink.connect({ address: HOST, secret, hostSecret: 'host' }, openSocket);
-  greet(HOST);
+  const connected = HostedLink.connect({ address: servedAt, secret, hostSecret: 'host' }, openSocket);
+  greet(servedAt);
   greet(GUEST);
   const link = await connected;
   onTestFinished(() => link.close());
   return { link, sockets, socketOf, openSocket, tell, greet };
 }
+
+describe('The host’s local page', () => {
+  const LOCAL = '127.0.0.1:4301';
+
+  it('stays connected through loopback while the host moves, and shows its new invitation', async () => {
+    const { link, tell, sockets } = await openHostPage(LOCAL);
+    for (const [at, moved] of ['10.0.0.3:4101', '10.0.0.4:4101'].entries()) {
+      const place = signPart({ ...placeAt('n1', moved), version: 2 + at }, saved.key);
+      tell(LOCAL, { roster: { ...roster, places: [place] } });
+      expect(link.status).toMatchObject({ isHost: true, invitation: `http://${moved}/#join=${secret}` });
+      expect(link.dialledNodes.map(({ address }) => address).sort()).toEqual([GUEST, moved]);
+    }
+    expect([...sockets.keys()]).toEqual([`ws://${LOCAL}/machine`, `ws://${GUEST}/machine`]);
+  });
+
+  it('dials no guest at a loopback address', async () => {
+    const { link, tell, sockets } = await openHostPage(LOCAL);
+    tell(GUEST, { roster: withGuestPlace(placeAt('n2', '127.0.0.1:9')) });
+    expect([...sockets.keys()]).not.toContain('ws://127.0.0.1:9/machine');
+    expect(link.dialledNodes.map(({ id }) => id)).toEqual(['n1']);
+  });
+
+  it('notices that the host runs a new cluster', async () => {
+    const { link, socketOf } = await openHostPage(LOCAL);
+    socketOf(LOCAL).receive({ type: 'rejected', cause: 'secret' });
+    expect(link.status.hasEnded).toBe(true);
+  });
+});
 
 describe('The host’s page', () => {
   it('proves the secret of the host to no guest, who could pass the proof on', async () => {

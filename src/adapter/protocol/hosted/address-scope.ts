@@ -2,6 +2,9 @@ import { parseUrl } from '../parse-url.ts';
 
 export type AddressScope = 'loopback' | 'link-local' | 'private' | 'public';
 
+/** The host serves its own page here too. `localhost` would be another origin, and needs both IP versions. */
+export const LOCAL_PAGE_HOST = '127.0.0.1';
+
 /** For addresses as {@link spellIp} returns them. */
 const scopes: readonly (readonly [AddressScope, RegExp])[] = [
   ['loopback', /^127\.|^::1$/],

@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { machineIpOf, mayDial } from '../../../adapter/protocol/hosted/address-scope.ts';
+import { LOCAL_PAGE_HOST, machineIpOf, mayDial } from '../../../adapter/protocol/hosted/address-scope.ts';
 import { formatInvitation, type Invitation, JOINS_ONLY } from '../../../adapter/protocol/hosted/invitation.ts';
 import {
   describeLoss,
@@ -31,6 +31,7 @@ import type { NodeId } from '../../../core/raft/types.ts';
 import type { Action, processVerbs } from '../../../core/run/action.ts';
 import { ClusterError } from '../cluster-error.ts';
 import type { Device, HostedStatus } from '../hosted-cluster.ts';
+import { addHostAdvice } from './host-advice.ts';
 import { isSigned } from './page-signatures.ts';
 import type { ClusterIntroduction } from './remote-nodes.ts';
 import type { CommandTag } from '../../../core/timeline/events/command-tag.ts';
@@ -50,6 +51,9 @@ const NO_HOST = 'The host is unreachable, and only the host can do that.';
  * The page trusts the first state, because that machine has also served its code. That state has the host's key, so all later addresses
  * need a signature. A machine counts as the one that it claims to be only at its signed address, and speaks only for its own nodes. So no
  * guest can take the place of the host, or lead the page away from it.
+ *
+ * The host's local page reaches the host through loopback, wherever the host moves, so it learns each new address without a guest.
+ * It takes the scope of its dialling from the host's signed address, because the scope of loopback would exclude every node.
  */
 export class HostedLink {
   /** Called after each change of the roster, and with the processes of each machine. */
@@ -64,8 +68,9 @@ export class HostedLink {
   /** The addresses at which the last attempt has met another version of Whitewater. */
   readonly #otherVersions = new Set<string>();
   #isAlone = false;
-  /** Where the machine that has served the page was then. */
+  /** Where the machine that has served the page was then. For the host's local page, where the host is now. */
   #origin: Place | undefined;
+  #isLocalPage = false;
 
   private constructor(access: HostedAccess, openSocket: OpenSocket, probe: MachineConnectionOptions['probe']) {
     this.#access = access;
@@ -77,7 +82,7 @@ export class HostedLink {
       openSocket,
       onState: (state) => this.#takeState(state),
       onLost: (loss, address) => {
-        this.#hasEnded ||= loss === 'secret' && address === this.#hostAddress;
+        this.#hasEnded ||= loss === 'secret' && address === this.#toDialled(this.#hostAddress);
         if (loss === 'version') this.#otherVersions.add(address);
         else this.#otherVersions.delete(address);
         this.#isAlone ||= this.#known !== undefined && this.#countReached() < 2;
@@ -97,7 +102,8 @@ export class HostedLink {
     const first = (await link.#mesh.connections[0]?.first) ?? 'unreachable';
     if (typeof first !== 'string') return link;
     link.close();
-    throw new ClusterError(describeLoss(first, access.address));
+    const reason = describeLoss(first, access.address);
+    throw new ClusterError(first === 'secret' ? addHostAdvice(reason, access.address) : reason);
   }
 
   get roster(): Roster {
@@ -225,13 +231,19 @@ export class HostedLink {
   }
 
   #takeState(state: MachineState): void {
-    if (this.#known === undefined) this.#origin = state.roster.places.find(({ id }) => id === state.machine);
+    if (this.#known === undefined) {
+      const { address } = this.#access;
+      this.#origin = state.roster.places.find(({ id }) => id === state.machine);
+      this.#isLocalPage =
+        state.machine === HOST_ID && address !== this.#origin?.address && machineIpOf(address) === LOCAL_PAGE_HOST;
+    }
     const known = this.#known ?? state;
     const merged = mergeRosters(known.roster, state.roster, isSigned);
     // The members have no signature. A page cannot check them against a log, but the host does.
     const ofHost = this.#known && this.#find(HOST_ID)?.state?.roster.members;
     const roster = { ...merged, members: ofHost ?? merged.members };
     this.#known = { cluster: known.cluster, roster };
+    if (this.#isLocalPage) this.#origin = roster.places.find(({ id }) => id === HOST_ID);
     this.#status = undefined;
     // The host can start over also when a guest has removed its nodes.
     const addresses = [this.#hostAddress, ...listMachines(roster).map(({ address }) => address)];

@@ -4,6 +4,7 @@ import { describeLoss, MachineConnection, MachineError } from '../../../adapter/
 import { admittedTabSchema, startedOverSchema } from '../../../adapter/protocol/hosted/machine-protocol.ts';
 import { webStorage } from '../browser/stored-names.ts';
 import { ClusterError } from '../cluster-error.ts';
+import { addHostAdvice } from './host-advice.ts';
 import type { SeatMemory } from './hosted-attachment.ts';
 import type { HostedAccess } from './hosted-link.ts';
 import { hasHostSecret } from './recording/page-secrets.ts';
@@ -98,9 +99,8 @@ async function askServer<Answer>(
 function readHostedAccess(): HostedAccess {
   const [secret = '', hostSecret = ''] = [webStorage.invitation.read(), webStorage.hostSecret.read()];
   if (secret === '') {
-    throw new ClusterError(
-      'This cluster needs an invitation. Scan its code, or open the whole link that whitewater host prints.',
-    );
+    const advice = 'Scan its code, or open the whole link that whitewater host prints.';
+    throw new ClusterError(addHostAdvice(`This cluster needs an invitation. ${advice}`, location.host));
   }
   if (!isSecret(secret)) throw new ClusterError(CUT_OFF);
   return {

@@ -1,6 +1,7 @@
 import { TriangleAlert, Wifi, WifiOff } from 'lucide-react';
 import { useStore } from 'zustand';
 import type { HostedStatus } from '../../../play/control/hosted-cluster.ts';
+import { addHostAdvice } from '../../../play/control/remote/host-advice.ts';
 import { accountOf } from '../../../play/cluster-state/account.ts';
 import {
   describeReturns,
@@ -46,7 +47,7 @@ export function Trouble({ hosted }: { readonly hosted: HostedStatus }) {
   if (hosted.hasEnded) {
     return (
       <GuideCard className="hosted-trouble" icon={TriangleAlert} title="This cluster has ended" role="status">
-        <Translatable as="p">{HAS_ENDED}</Translatable>
+        <Translatable as="p">{addHostAdvice(HAS_ENDED, location.host)}</Translatable>
       </GuideCard>
     );
   }
