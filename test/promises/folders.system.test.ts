@@ -37,7 +37,8 @@ it.each(listReleasesWith('machine-folders.tar.gz'))(
     const { secret, hostSecret, keys, tabNode } = release.expected.hosted;
     const { port, invitation, startHost, startGuest } = await unpackMachines(release);
     const page = `${invitation}&host=${hostSecret}`;
-    expect(await startHost()).toMatchObject({ invitation, page, nodes: [{ node: 'n1' }] });
+    const localPage = page.replace(`:${port}/`, `:${port + 200}/`);
+    expect(await startHost()).toMatchObject({ invitation, page, localPage, nodes: [{ node: 'n1' }] });
     expect(await startGuest()).toMatchObject({ node: 'n2', name: 'Zoë', isNew: false, hasLostData: false });
 
     const headers = { authorization: `Bearer ${secret}` };

@@ -8,6 +8,7 @@ import { nodeIds } from '../../core/run/world.ts';
 import { DEFAULT_PORT } from '../supervisor/local-defaults.ts';
 import { JoinHandler } from './join-handler.ts';
 import { HostCodes } from './host-codes.ts';
+import { type LocalPage, openLocalPort } from './local-port.ts';
 import {
   createSecret,
   joinsOnly,
@@ -63,6 +64,7 @@ export class Host {
   readonly #options: HostOptions;
   #name: string;
   #server: MachineServer | undefined;
+  #localPage: LocalPage | undefined;
   #running: RunningCluster | undefined;
   /** The start or the start-over in progress. It never rejects. */
   #change: Promise<unknown> | undefined;
@@ -70,6 +72,12 @@ export class Host {
   constructor(options: HostOptions) {
     this.#options = options;
     this.#name = options.name ?? options.defaultName;
+  }
+
+  /** Known from the first call of `onStarted` on. It stays the same until the host stops. */
+  get localPage(): LocalPage {
+    if (this.#localPage === undefined) throw new Error('The host has not started.');
+    return this.#localPage;
   }
 
   /** Continues the cluster in the data folder, or creates one. Rejects with a {@link MachineStartError}. */
@@ -124,7 +132,7 @@ export class Host {
 
   /** Takes the name and the port of last time, unless the options have others. */
   async #listen(before: SavedMachine | undefined): Promise<MachineServer> {
-    const { host, name, pageFolder } = this.#options;
+    const { data, host, name, pageFolder } = this.#options;
     const place: Place | undefined = before?.roster.places.find(({ id }) => id === HOST_ID);
     const port = this.#options.port ?? parseHostPort(place?.address ?? '')?.port;
     this.#name = name ?? place?.name ?? this.#name;
@@ -134,6 +142,7 @@ export class Host {
       undefined,
       pageFolder,
     );
+    this.#localPage = await openLocalPort(this.#server, data);
     return this.#server;
   }
 

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { WebSocketServer } from 'ws';
+import { LOCAL_PAGE_HOST } from '../protocol/hosted/address-scope.ts';
 import { MACHINE_PATH, type MachineState, MAX_MACHINE_FRAME_BYTES } from '../protocol/hosted/machine-protocol.ts';
 import { HOSTED_PAGE_MARK } from '../protocol/served-page-mark.ts';
 import { checkCaller, publicRoutes } from '../server/api/guards.ts';
@@ -22,8 +23,8 @@ import { MachineSession, type ServedMachine } from './machine-session.ts';
 import { proxyRequest, proxyUpgrade, type Reach, reachOf } from './node-proxy.ts';
 import { answerProcessRoute, type ProcessControl } from './process-routes.ts';
 
-/** Without `--port`, so many ports are tried in turn. */
-const MAX_PORT_TRIES = 50;
+/** If a busy port may be replaced, so many ports are tried in turn. */
+export const MAX_PORT_TRIES = 50;
 
 export interface HostedMachine extends ServedMachine, ProcessControl {
   state(): Omit<MachineState, 'pages'>;
@@ -31,10 +32,22 @@ export interface HostedMachine extends ServedMachine, ProcessControl {
   findNodes(reach: Reach): readonly HostPort[];
 }
 
-/** The port of a parent process. It serves the page also while all nodes of the machine are down. */
+/** An open port. The HTTP server forgets a connection at its upgrade, so `upgraded` has those. */
+interface Listener {
+  readonly server: Server;
+  readonly upgraded: Set<Duplex>;
+}
+
+/**
+ * The port of a parent process. It serves the page also while all nodes of the machine are down.
+ *
+ * A host has a second port on loopback. Both share their handlers and limits, and no handler knows at which port a request arrived.
+ * So other users of the machine, and websites in its browser, gain nothing from the local one.
+ */
 export class MachineServer {
   #address: HostPort;
-  #server: Server | undefined;
+  #listener: Listener | undefined;
+  #localListener: Listener | undefined;
   #isClosed = false;
   readonly #sockets = new WebSocketServer({
     ...webSocketSettings,
@@ -43,7 +56,6 @@ export class MachineServer {
   });
   readonly #handlePage: ReturnType<typeof createPageHandler>;
   readonly #sessions = new Set<MachineSession>();
-  readonly #upgraded = new Set<Duplex>();
   readonly #strangers = new StrangerSockets();
   readonly #limits: ServerLimits;
   readonly #limiter: ConnectionLimiter;
@@ -75,19 +87,26 @@ export class MachineServer {
   async listenAt(host: string, mayMove: boolean): Promise<void> {
     const first = this.#address.port;
     for (let port = first; ; port += 1) {
-      const server = this.#createServer();
+      let listener: Listener;
       try {
-        await once(server.listen(port, host, LISTEN_BACKLOG), 'listening');
+        listener = await this.#open({ host, port });
       } catch (error) {
         if (mayMove && codeOf(error) === 'EADDRINUSE' && port < first + MAX_PORT_TRIES) continue;
         throw new MachineStartError('invalid', describeListenError(error, { host, port }));
       }
-      this.#closePort();
-      this.#server = server;
+      closeListener(this.#listener);
+      this.#listener = listener;
       this.#address = { host, port };
-      if (this.#isClosed) this.#closePort();
+      if (this.#isClosed) closeListener(listener);
       return;
     }
+  }
+
+  /** Opens the second port, whose connections outlast a move. Returns false if the port is busy or forbidden. */
+  async listenLocally(port: number): Promise<boolean> {
+    this.#localListener = await this.#open({ host: LOCAL_PAGE_HOST, port }).catch(() => undefined);
+    if (this.#isClosed) closeListener(this.#localListener);
+    return this.#localListener !== undefined;
   }
 
   get address(): HostPort {
@@ -117,24 +136,26 @@ export class MachineServer {
   close(): void {
     this.serve(undefined);
     this.#isClosed = true;
-    this.#closePort();
+    closeListener(this.#listener);
+    closeListener(this.#localListener);
   }
 
-  #createServer(): Server {
-    return createLimitedServer({
+  async #open({ host, port }: HostPort): Promise<Listener> {
+    const upgraded = new Set<Duplex>();
+    const server = createLimitedServer({
       tls: undefined,
       requestMs: this.#limits.requestMs,
       limiter: this.#limiter,
       getRules: () => this.#rules,
       onRequest: (request, response) => this.#answer(request, response),
-      onWebSocket: (request, socket, head) => this.#upgrade(request, socket, head),
+      onWebSocket: (request, socket, head) => {
+        upgraded.add(socket.once('close', () => upgraded.delete(socket)));
+        this.#upgrade(request, socket, head);
+      },
       onFailure: (error) => process.emitWarning(`A request for a WebSocket failed: ${String(error)}`),
     });
-  }
-
-  #closePort(): void {
-    this.#server?.close().closeAllConnections();
-    for (const socket of this.#upgraded) socket.destroy();
+    await once(server.listen(port, host, LISTEN_BACKLOG), 'listening');
+    return { server, upgraded };
   }
 
   #answer(request: IncomingMessage, response: ServerResponse): void {
@@ -163,7 +184,6 @@ export class MachineServer {
     const machine = this.#machine;
     socket.on('error', () => socket.destroy());
     if (machine === undefined) return void socket.destroy();
-    this.#upgraded.add(socket.once('close', () => this.#upgraded.delete(socket)));
     if (request.url !== MACHINE_PATH) {
       // Only the node can check the caller, so its limits apply once it has answered.
       const exempt = (): void => this.#limiter.exempt(request);
@@ -188,6 +208,11 @@ export class MachineServer {
       });
     });
   }
+}
+
+function closeListener(listener: Listener | undefined): void {
+  listener?.server.close().closeAllConnections();
+  for (const socket of listener?.upgraded ?? []) socket.destroy();
 }
 
 function describeListenError(error: unknown, address: HostPort): string {

@@ -5,6 +5,9 @@ import { type HostPort, MAX_PORT } from '../server/config/addresses.ts';
 /** The nodes of a machine listen this far above its parent, so that other parents on the same machine find their ports free. */
 export const NODE_PORT_OFFSET = 100;
 
+/** At its first start, a host opens the local port of its page this far above its own port, and so above those of all nodes. */
+export const LOCAL_PORT_OFFSET = 200;
+
 /** Returns the wanted port if it is free, and otherwise one that the system chooses. */
 export async function choosePort({ host, port }: HostPort): Promise<number> {
   const server = createServer();

@@ -20,16 +20,17 @@ export class Room {
   readonly commands = new Map<string, RunningCommand>();
   invitation = '';
   hostPage = '';
+  localPage = '';
   /** The command that starts `whitewater` on a machine. Without it, all machines are this one, on loopback. */
   launcherOf: ((machine: string) => readonly [string, ...string[]]) | undefined;
   readonly #ports = new Map<string, number>();
 
   async host(...args: readonly string[]): Promise<void> {
-    const { invitation, page } = await this.#waitFor(
+    const { invitation, page, localPage } = await this.#waitFor(
       await this.start('lectern', ['host', '--no-open', ...args]),
       'hosting',
     );
-    [this.invitation, this.hostPage] = [String(invitation), String(page)];
+    [this.invitation, this.hostPage, this.localPage] = [String(invitation), String(page), String(localPage)];
   }
 
   /** Resolves to the id of its node. */

@@ -147,6 +147,24 @@ describeInEngines((open) => {
     await second.expectNoErrors();
   });
 
+  it('the host’s local page writes, is the host’s again at its bare address, and keeps the lesson after Start over', async () => {
+    const room = await host();
+    const tab = await open(room.localPage);
+    await tab.poll(`globalThis.whitewater?.set('x', '5').then(({ type }) => type)`).toBe('committed');
+    await tab.poll(`document.querySelector('.join-line textarea')?.value`).toContain(room.invitation);
+    const writtenMs = await tab.evaluate('Date.now()');
+    await tab.poll(lastStoredMs).toBeGreaterThan(Number(writtenMs) + 2_000);
+    await tab.reload();
+    expect(await tab.evaluate('location.href')).toBe(new URL('/', room.localPage).href);
+    await tab.pressButton('Start over');
+    await tab.poll(`document.querySelector('.join-line textarea')?.value.includes('${room.secret}')`).toBe(false);
+    await tab.pressButton('Close the invitation');
+    await tab.command('runs');
+    await tab.pressButton('Open');
+    await tab.poll(submitted).toContain('r1');
+    await tab.expectNoErrors();
+  });
+
   it('a phone joins with the copy that it keeps of its worker', async () => {
     const room = await host();
     const tab = await open(room.invitation, PHONE);

@@ -7,20 +7,10 @@ import { Room } from '../../adapter/hosted/room.ts';
 import { eventually } from '../../support/eventually.ts';
 import { reservePorts } from '../../support/free-ports.ts';
 import { openCalmPage } from './calm-page.ts';
+import { WITHOUT_DESKTOP } from './without-desktop.ts';
 
 const room = new Room();
 afterAll(() => room.end());
-
-/** Pretends a terminal, and prints the arguments of the program that would open the browser. PowerShell gets them in Base64. */
-const WITHOUT_DESKTOP = `
-process.stdout.isTTY = true;
-const children = require('node:child_process');
-const { spawn } = children;
-children.spawn = (file, args, options) => {
-  if (file === process.execPath) return spawn(file, args, options);
-  console.error(args.includes('-EncodedCommand') ? Buffer.from(args.at(-1), 'base64').toString('utf16le') : args.join(' '));
-  throw new Error('There is no browser.');
-};`;
 
 /** Makes one load of the page fail while it draws: each part that has an icon, or also the sentences about those failures. */
 const CRASH = `const fail = () => { throw new Error('broken'); };
@@ -47,6 +37,9 @@ async function readHostSecret(): Promise<string> {
 it('the host keeps its page and Start over, and shows its secret only on request', async () => {
   const host = await startHost();
   const link = await eventually('a browser is opened', () => /http:\S+&host=\w+/.exec(host.note)?.[0]);
+  // On loopback, the host opens the address of the invitation.
+  expect(host.out).toContain(`  ${link.replace(/&.*/, '')}\n`);
+  expect(host.out).toContain(`open ${new URL(link).origin}/ in the same browser`);
   const secrets = new Set([await readHostSecret()]);
   const first = await openCalmPage({ path: link });
   await first.page.getByRole('button', { name: 'Start over' }).waitFor();
@@ -88,11 +81,17 @@ it('the host keeps its page and Start over, and shows its secret only on request
   expect([...dialled]).toEqual([`ws://${new URL(link).host}/machine`]);
   await startOver();
   await page.close();
+  expect(host.note.match(/&host=/g)).toHaveLength(1);
   for (const secret of secrets) expect(host.out + host.note).not.toContain(secret);
 
   await room.stop('lectern');
   const { out } = await startHost('--show-secret');
   expect(out).toContain(await readHostSecret());
-  const printed = await openCalmPage({ path: /http:\S+&host=\w+/.exec(out)?.[0] ?? '' });
+  const [localPage = '', ...others] = out.match(/http:\S+&host=\w+/g) ?? [];
+  expect(Number(new URL(localPage).port)).toBe(Number(new URL(link).port) + 200);
+  expect(others).toEqual([expect.stringContaining(/http:\S+/.exec(out)?.[0] ?? '')]);
+  const printed = await openCalmPage({ path: new URL('/', localPage).href });
+  await printed.page.getByText('If you are the host').waitFor();
+  await printed.page.goto(localPage);
   await printed.page.getByRole('button', { name: 'Start over' }).waitFor();
 });

@@ -1,10 +1,11 @@
-import type { Locator, Page } from 'playwright-core';
+import type { Page } from 'playwright-core';
 import { expect, it, onTestFinished } from 'vitest';
 import { Room } from '../../adapter/hosted/room.ts';
 import { startCluster } from '../../cli/run-whitewater.ts';
 import { WAIT_MS } from '../../support/eventually.ts';
 import { getEvents, getStatus, saveExport, saveShared, writeUntilCommitted } from '../support/playground.ts';
 import { openCalmPlayground, waitForStatus } from './calm-page.ts';
+import { chooseInMenu, moveClocks, moveTimeOfDay, showEntries, waitUntilStored } from './stored-lessons.ts';
 
 const HOUR_MS = 3_600_000;
 
@@ -13,39 +14,6 @@ async function host(...args: readonly string[]): Promise<Room> {
   onTestFinished(() => room.end());
   await room.host(...args);
   return room;
-}
-
-/** Moves the time of day, as a sleep does in most browsers. */
-const moveTimeOfDay = (byMs: number): string => `{ const { now } = Date; Date.now = () => now() + ${byMs}; }`;
-
-/** For a page that starts that much later. */
-const moveClocks = (byMs: number): string => `${moveTimeOfDay(byMs)}
-  Object.defineProperty(performance, 'timeOrigin', { value: performance.timeOrigin + ${byMs}, configurable: true });`;
-
-/** Resolves when the recording of that tab has all that has happened until now. */
-async function waitUntilStored(page: Page): Promise<void> {
-  const savedMs = `new Promise((resolve) => {
-    indexedDB.open('whitewater/recordings').onsuccess = ({ target: { result: database } }) => {
-      const reading = database.transaction('recordings').objectStore('recordings').get('head/' + sessionStorage['whitewater.recording']);
-      reading.onsuccess = () => resolve(reading.result?.savedMs ?? 0);
-      database.close();
-    };
-  })`;
-  const nowMs = await page.evaluate(() => Date.now());
-  await page.waitForFunction(() => sessionStorage.getItem('whitewater.recording'));
-  await expect.poll(() => page.evaluate(savedMs), { timeout: WAIT_MS }).toBeGreaterThan(nowMs + 2_000);
-}
-
-async function showEntries(page: Page): Promise<Locator> {
-  await page.getByRole('tab', { name: 'Runs' }).click();
-  const entries = page.locator('section.runs li');
-  await entries.first().waitFor();
-  return entries;
-}
-
-async function chooseInMenu(entry: Locator, item: string): Promise<void> {
-  await entry.getByRole('button', { name: /^More for/ }).click();
-  await entry.page().getByRole('menuitem', { name: item }).click();
 }
 
 async function listWrites(page: Page): Promise<readonly string[]> {

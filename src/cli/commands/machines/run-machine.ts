@@ -13,7 +13,14 @@ import { MembersClient } from '../../../adapter/hosted/members-client.ts';
 import { watchStandings } from '../../../adapter/hosted/node-standing.ts';
 import { chooseNetwork, listNetworks } from '../../../adapter/hosted/own-address.ts';
 import { codeOf, describeFolderError } from '../../../adapter/server/system/system-errors.ts';
-import { createPageOpener, describeHostPage, type HostPageFlags } from './host-page.ts';
+import {
+  describeBusyPort,
+  describeHostPage,
+  formatHostLinks,
+  type HostPage,
+  type HostPageFlags,
+  openHostPage,
+} from './host-page.ts';
 import { LocalTokens } from '../../../adapter/server/system/local-tokens.ts';
 import { describeArrival, describeElections, describeMachineNews, describeStanding } from './machine-news.ts';
 import { describeDepartures, tellAttendance } from './member-news.ts';
@@ -47,7 +54,12 @@ export async function runHost(flags: HostFlags, release: string, terminal: Termi
   if ('error' in chosen) return reportError(terminal, flags, chosen.error, EXIT.invalid);
   if (chosen.note !== undefined) terminal.note(`${chosen.note}\n`);
   const session = new MachineRun(flags, terminal);
-  const openPage = createPageOpener(flags, () => host.codes.create());
+  const pageOf = ({ place, secret, hostSecret }: Machine): HostPage => ({
+    invitation: { address: place?.address ?? '', secret },
+    local: host.localPage,
+    hostSecret,
+  });
+  let isFirstCluster = true;
   const host: Host = new Host({
     ...session.options,
     name: flags.name,
@@ -59,8 +71,7 @@ export async function runHost(flags: HostFlags, release: string, terminal: Termi
     release,
     onMoved: async (machine, folder) => {
       await session.tellMove(machine);
-      printInvitation(terminal, flags, machine, folder);
-      openPage(machine);
+      printInvitation(terminal, flags, machine, pageOf(machine), folder);
     },
     onRoster: (roster, before) => {
       printArrivals(terminal, flags, roster, before);
@@ -69,8 +80,13 @@ export async function runHost(flags: HostFlags, release: string, terminal: Termi
     onStarted: async (machine, folder, isContinued) => {
       // A script can run the next command as soon as it reads the invitation.
       await session.saveToken(machine);
-      printInvitation(terminal, flags, machine, folder);
-      openPage(machine);
+      printInvitation(terminal, flags, machine, pageOf(machine), folder);
+      if (isFirstCluster) {
+        isFirstCluster = false;
+        const busyPort = describeBusyPort(host.localPage);
+        if (busyPort !== undefined) session.options.onNote(busyPort);
+        openHostPage(flags, pageOf(machine), () => host.codes.create());
+      }
       session.tellStandings(machine);
       tellAttendance(machine, isContinued, session.options.onNote);
     },
@@ -204,11 +220,11 @@ class MachineRun {
 function printInvitation(
   terminal: Terminal,
   flags: HostFlags,
-  { place, secret, hostSecret, roster }: Machine,
+  { place, roster }: Machine,
+  hostPage: HostPage,
   folder: string,
 ): void {
-  const invited = { address: place?.address ?? '', secret };
-  const [invitation, page] = [formatInvitation(invited), formatInvitation(invited, hostSecret)];
+  const invitation = formatInvitation(hostPage.invitation);
   const lines = [
     'Join from a phone or a browser on this network:',
     drawQrCode(invitation, terminal),
@@ -219,12 +235,13 @@ function printInvitation(
     '',
     TRUST_WARNING,
     '',
-    describeHostPage(flags, page),
+    describeHostPage(flags, hostPage),
     ...describeElections(roster.elections),
     `Data: ${folder}. Press Ctrl-C to stop.`,
   ];
   const nodes = place?.nodes.map(({ id, address }) => ({ node: id, url: `http://${address}` }));
-  printResult(terminal, flags, { type: 'hosting', invitation, page, nodes, folder }, `${lines.join('\n')}\n`);
+  const fact = { type: 'hosting', invitation, ...formatHostLinks(hostPage), nodes, folder };
+  printResult(terminal, flags, fact, `${lines.join('\n')}\n`);
 }
 
 function printJoined(terminal: Terminal, flags: OutputOptions, joined: Joined): void {

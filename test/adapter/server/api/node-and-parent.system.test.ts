@@ -30,7 +30,7 @@ async function startNode(limits: Limits = {}): Promise<Served> {
 }
 
 /** Its node has the default limits, so that the tests reach those of the parent. */
-async function startParent(limits: Limits = {}): Promise<Served> {
+async function startParent(limits: Limits = {}): Promise<Served & { readonly parent: MachineServer }> {
   const node = await startNode();
   const [host, port] = ['127.0.0.1', await reservePorts(1)];
   const parent = await MachineServer.listen({ host, port }, false, { ...defaultLimits, ...limits });
@@ -44,7 +44,14 @@ async function startParent(limits: Limits = {}): Promise<Served> {
     changeProcess: () => expect.unreachable(),
     findNodes: () => [{ host, port: node.port }],
   });
-  return { port, read: node.read };
+  return { port, read: node.read, parent };
+}
+
+async function startLocalPort(limits: Limits = {}): Promise<Served> {
+  const { parent, read } = await startParent(limits);
+  const port = await reservePorts(1);
+  await parent.listenLocally(port);
+  return { port, read };
 }
 
 const formatHead = (line: string, ...fields: string[]): string =>
@@ -77,6 +84,7 @@ function isAnswering(socket: WebSocket): Promise<boolean> {
 describe.each([
   ['A node', startNode, '/attach'],
   ['The parent process of a machine', startParent, '/machine'],
+  ['The local port of a host', startLocalPort, '/machine'],
 ])('%s', (_name, start, pagePath) => {
   it.each([H2C, 'Connection: Upgrade\r\nUpgrade: TLS/1.2'])('executes requests that offer %j', async (offer) => {
     const { port, read } = await start();
