@@ -98,6 +98,16 @@ it('the writes of the page stay its own after a reload, also one that commits wh
   expect(page.createReport().chronicle.otherWrites?.all).toBe(0);
 });
 
+it('a write of the page is counted if the timeline has lost its request', () => {
+  const page = new Recording().attach().wait(1);
+  const own = page.submit(set('x', '1'));
+  page.answer(own).loseContact();
+  page.commit({ ...own, sequence: own.sequence + 1, operation: set('y', '2') });
+  expect(page.wait(2).attach().tellWrites()).toBe(
+    'x=1 was acknowledged, and the cluster still has it. 1 other write was committed.',
+  );
+});
+
 it('a write of the page is its own in a file without messages, and in a time that begins after its message', () => {
   const page = new Recording().attach().wait(1);
   page.answer(page.submit(set('x', '1'), 'page-1', false));

@@ -128,7 +128,8 @@ export class OtherWriteReader {
     const { writes, isLowerBound } = findUnseenWrites(node, after, upTo, before);
     this.hasSeenCommands ||= writes.length > 0;
     const { length: all } = writes.filter(
-      ({ index, command }) => !this.#isOld({ index, term: termAt(node, index) ?? 0 }) && !this.#own.claim(command),
+      ({ index, command }) =>
+        !this.#isOld({ index, term: termAt(node, index) ?? 0 }) && !this.#own.claimMissed(command),
     );
     // A count of none would claim to know the writes, also among the entries of etcd.
     if (all === 0 && !isLowerBound) return undefined;
