@@ -49,6 +49,7 @@ export const webStorage = {
   askedToJoin: local('whitewater.asked-to-join'),
   deviceName: local('whitewater.device-name'),
   recording: session('whitewater.recording'),
+  recordingTail: session('whitewater.recording-tail'),
   recordingKeys: local('whitewater.recording-keys'),
 
   theme: local('whitewater.theme'),

@@ -39,11 +39,14 @@ export function findLastIndex(part: readonly IndexedEvent[]): number {
  * Any node can have changed its term, its log or its role in a hole, and its later events do not say how. So each node stays out of
  * sight until it reports its whole state, and a note that its stream is on time again is left out. A node that joined in a hole is
  * added at its start. Where such notes say nothing, the node counts as unreachable: on etcd, and before any node has named the members.
+ *
+ * `untilUs` is the time of the recording's last event. If that is lost, a last note takes its place, because the page was there until then.
  */
 export function markHoles(
   indexed: readonly IndexedEvent[],
   holes: ReadonlySet<number>,
   config: RunConfig,
+  untilUs = 0,
 ): readonly TimelineEvent[] {
   if (holes.size === 0) return indexed.map(({ timed }) => timed);
   const hasHearing = indexed.some(({ timed: { event } }) => event.type === 'timer-set');
@@ -97,7 +100,12 @@ export function markHoles(
       unseen.delete(node);
     }
     if (type !== 'stream-changed' || !unseen.has(actor)) push(timed);
+    // A kill has ended the node's silence, and the events of its new process can be lost too.
+    if (type === 'revive' && hasHearing && unseen.has(node)) add(atUs, node, { type: 'stream-changed', state: 'lost' });
     if (holes.has(index)) markHole(atUs, place + 1);
+  }
+  if (hasHearing && untilUs > (events.at(-1)?.atUs ?? 0)) {
+    for (const node of unseen) if (known.has(node)) add(untilUs, node, { type: 'stream-changed', state: 'lost' });
   }
   return events;
 }

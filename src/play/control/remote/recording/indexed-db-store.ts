@@ -4,19 +4,15 @@ import { takeLock } from '../../browser/locks.ts';
 import { transact } from '../../browser/transaction.ts';
 import { databaseNames, lockNames, webStorage } from '../../browser/stored-names.ts';
 import { deleteExpired } from './expiry.ts';
-import type { StoredHead } from './recording-format.ts';
+import { type StoredHead, storedHeadSchema } from './recording-format.ts';
+import { listHostedCiphers, listOtherCiphers } from './recording-keys.ts';
 import type { PartChanges, RecordingStore } from './recording-store.ts';
+import { storeTail } from './tail.ts';
 
 /** The page before a reload can still have its lock for a moment, milliseconds. */
 const RELEASE_WAIT_MS = 2_000;
 
 const bytesSchema = v.instance(Uint8Array);
-const storedHeadSchema = v.object({
-  version: v.number(),
-  savedMs: v.number(),
-  isKept: v.optional(v.boolean()),
-  sealed: bytesSchema,
-});
 
 const startingWith = (prefix: string): IDBKeyRange => IDBKeyRange.bound(prefix, `${prefix}\uFFFF`);
 
@@ -36,6 +32,24 @@ class IndexedDbStore implements RecordingStore {
 
   set ownId(id: string | undefined) {
     webStorage.recording.write(id ?? '');
+  }
+
+  readTail(): string | undefined {
+    return webStorage.recordingTail.read();
+  }
+
+  writeTail(text: string): boolean {
+    return webStorage.recordingTail.write(text);
+  }
+
+  removeTail(): void {
+    webStorage.recordingTail.remove();
+  }
+
+  onLeave(listener: () => void): () => void {
+    // Only once, because a page that returns from the back-forward cache is outdated, and is left again to reload.
+    addEventListener('pagehide', listener, { once: true });
+    return () => removeEventListener('pagehide', listener);
   }
 
   /** Calls the listener whenever this page has given up its claim to a recording. */
@@ -129,6 +143,8 @@ async function isLocked(name: string): Promise<boolean> {
 
 export const indexedDbStore = new IndexedDbStore();
 
+/** Also stores the tab's tail, because a page without a real cluster continues no recording. */
 export async function deleteExpiredRecordings(): Promise<void> {
   await deleteExpired(indexedDbStore);
+  await storeTail(indexedDbStore, [...listHostedCiphers(), ...listOtherCiphers()]);
 }

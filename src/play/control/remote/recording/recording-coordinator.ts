@@ -6,12 +6,16 @@ import type { TimelineFeed } from './timeline-feed.ts';
 import { deleteExpired } from './expiry.ts';
 import { HAS_HOLE } from './holes.ts';
 import { formatIdentity, isSameIdentity } from './recording-identity.ts';
+import { listHostedCiphers, listOtherCiphers } from './recording-keys.ts';
 import type { RecordingStore } from './recording-store.ts';
-import { type ContinuedRecording, RecordingOpener } from './recording-opener.ts';
+import { type ClaimedRecording, type ContinuedRecording, RecordingOpener } from './recording-opener.ts';
 import type { RecordingWriter } from './recording-writer.ts';
 import { waitFor } from '../../browser/wait.ts';
+import { readTail, storeTail } from './tail.ts';
 
 const ADVICE = 'save it with Share and export';
+const WHILE_FULL = `The page stores this timeline again when there is room. Until then, a reload or a closed tab can lose a part of it, so ${ADVICE}.`;
+const HAS_ROOM = 'The browser’s storage has room again.';
 const DAMAGED = 'A new timeline starts. Runs has an earlier one, but that is damaged.';
 
 /** The last writer of this page. The page attaches anew before it gives up the cluster that it shows, which can be the same one. */
@@ -85,23 +89,35 @@ export class RecordingCoordinator {
   ): void {
     void this.#suspended?.writer.close();
     this.#suspended = undefined;
-    if (this.#opener === undefined) return void writer.close();
-    const { store, nowUs } = this.#options;
-    if (store !== undefined) lastWriters.set(store, writer);
+    const { store, nowUs, tell } = this.#options;
+    const opener = this.#opener;
+    if (store === undefined || opener === undefined) return void writer.close();
+    lastWriters.set(store, writer);
+    // The tail of a recording that has ended. If the storage fails, the tab keeps it.
+    if (readTail(store)?.id !== continued?.claimed.id) {
+      storeTail(store, [...listHostedCiphers(), ...listOtherCiphers()]).catch(() => undefined);
+    }
     const identify = (): string => this.#identify(nodes, introduction);
-    const claiming =
+    const claim = (): Promise<ClaimedRecording> =>
       continued === undefined
-        ? this.#opener.begin(identify(), introduction.config, nodes.startedUs)
+        ? opener.begin(identify(), introduction.config, nodes.startedUs)
         : Promise.resolve(continued.claimed);
-    writer.start(claiming, {
+    writer.start(claim, {
       nowUs: () => nowUs() - nodes.startedUs,
       findCompleteUs: () => nodes.findCompleteUs(),
       isWaking: () => nodes.isWaking,
       describe: () => ({ identity: identify(), deviceNames, nodeCount: nodes.world?.nodes.length ?? 0 }),
+      requestReports: () => {
+        for (const node of nodes.world?.nodes ?? []) nodes.send(node, { type: 'report-state' });
+      },
       onLoss: () =>
         this.#tellProblem(`The browser has deleted what it had stored of this timeline. Before a reload, ${ADVICE}.`),
-      onEnd: (reason, error) =>
-        this.#tellProblem(`${reason} A reload loses the timeline from here on, so ${ADVICE}.${describeRoom(error)}`),
+      onFull: (error) => this.#tellProblem(`${describeStorageFailure(error)} ${WHILE_FULL}${describeRoom(error)}`),
+      onRoom: (isWhole) => {
+        if (isWhole) tell({ type: 'notice', level: 'info', message: `${HAS_ROOM} The page has stored what waited.` });
+        else this.#tellProblem(`${HAS_ROOM} A part of the time without room is a blind spot in the stored timeline.`);
+      },
+      onEnd: (reason) => this.#tellProblem(`${reason} A reload loses the timeline from here on, so ${ADVICE}.`),
     });
   }
 
@@ -110,7 +126,7 @@ export class RecordingCoordinator {
     void writer.close();
     continued?.claimed.release();
     const suspended = this.#suspended;
-    void suspended?.writer.resume((id, attachments) => suspended.opener.reclaim(id, attachments));
+    void suspended?.writer.resume((id, mark) => suspended.opener.reclaim(id, mark));
   }
 
   /** The invitation tells a hosted cluster from all others, and its id comes only with its nodes. */

@@ -25,6 +25,13 @@ export interface StoredHead {
   readonly sealed: Uint8Array;
 }
 
+export const storedHeadSchema = v.object({
+  version: v.number(),
+  savedMs: v.number(),
+  isKept: v.optional(v.boolean()),
+  sealed: v.instance(Uint8Array),
+});
+
 /** The numbers of parts, without `until`. */
 export type PartRange = readonly [from: number, until: number];
 

@@ -10,6 +10,14 @@ import type { RecordingStore } from './recording-store.ts';
 import { readRecording, type RestoredRecording } from './restore-recording.ts';
 import { isKept, type OpenedRecording, openRecording } from './stored-recording.ts';
 import { waitFor } from '../../browser/wait.ts';
+import {
+  type ExtendedRecording,
+  extendRecording,
+  markOf,
+  readTail,
+  type TailBase,
+  type UnstoredParts,
+} from './tail.ts';
 
 /** A recording goes on if the page returns within this time. */
 const MAX_ABSENCE_MS = 3_600_000;
@@ -18,6 +26,9 @@ const MAX_ABSENCE_MS = 3_600_000;
 export interface ClaimedRecording {
   readonly id: string;
   readonly head: RecordingHead;
+  /** What the storage has of it, and what the tab's tail has added. */
+  readonly base: TailBase;
+  readonly unstored: Omit<UnstoredParts, 'head'>;
   /** This is the host's browser, which keeps a lesson. */
   readonly canStay: boolean;
   /** See `StoredHead.isKept`. */
@@ -43,7 +54,11 @@ export type FoundRecording =
 
 interface Candidate extends OpenedRecording {
   readonly id: string;
+  /** Set if the tab has a tail of it, which `head` then includes. */
+  readonly extended?: ExtendedRecording;
 }
+
+const NO_TAIL = { parts: new Map<number, never>(), partialUntilIndex: 0 };
 
 /** Finds or begins a recording that one token decrypts, and claims it for this page. Each method rejects if the storage fails. */
 export class RecordingOpener {
@@ -91,15 +106,24 @@ export class RecordingOpener {
     const release = await this.#claim(id);
     if (release === undefined) throw new Error('Another page has its lock');
     const head = { identity, config, originUs, untilUs: 0, attachments: 0, nextPart: 0, nextIndex: 0, count: 0 };
-    return { ...this.#common, id, head, cipher: this.#cipher, isKept: false, release };
+    return {
+      ...this.#common,
+      id,
+      head,
+      cipher: this.#cipher,
+      base: { mark: markOf(undefined), head },
+      unstored: NO_TAIL,
+      isKept: false,
+      release,
+    };
   }
 
   /** Claims a recording that this page has released. Rejects if another page has it, or has written to it since. */
-  async reclaim(id: string, attachments: number): Promise<() => void> {
+  async reclaim(id: string, mark: string): Promise<() => void> {
     const release = await this.#claim(id);
     try {
-      const stored = (await this.#list()).find((one) => one.id === id);
-      if (release !== undefined && (stored?.head.attachments ?? attachments) === attachments) return release;
+      const stored = (await waitFor(this.#store.readHeads())).get(id);
+      if (release !== undefined && (stored === undefined || markOf(stored) === mark)) return release;
       throw new Error('Another page has continued this timeline');
     } catch (error) {
       release?.();
@@ -112,10 +136,17 @@ export class RecordingOpener {
   }
 
   async #list(): Promise<readonly Candidate[]> {
-    return [...(await waitFor(this.#store.readHeads()))].flatMap(([id, stored]) => {
+    const heads = await waitFor(this.#store.readHeads());
+    const candidates = [...heads].flatMap(([id, stored]) => {
       const opened = openRecording(stored, this.#ciphers);
       return opened === undefined ? [] : { id, ...opened };
     });
+    const tail = readTail(this.#store);
+    const opened = tail && openRecording(tail.head, this.#ciphers);
+    const extended = opened && extendRecording(tail, heads.get(tail.id), opened.cipher);
+    if (tail === undefined || opened === undefined || extended === undefined) return candidates;
+    const head = { ...opened.head, ...extended.head, savedUs: opened.head.savedUs };
+    return [...candidates.filter(({ id }) => id !== tail.id), { ...opened, id: tail.id, head, extended }];
   }
 
   async #continue(id: string, nowUs: () => number): Promise<FoundRecording> {
@@ -125,7 +156,7 @@ export class RecordingOpener {
       // Its last page can have written to it until now.
       const found = (await this.#list()).find((one) => one.id === id);
       const parts = await waitFor(this.#store.readParts(id));
-      const restored = found && (await readRecording(found.head, parts, found.cipher));
+      const restored = found && (await readRecording(found.head, parts, found.cipher, found.extended?.parts));
       if (found === undefined || restored === undefined) {
         release();
         return { type: found === undefined ? 'none' : 'damaged' };
@@ -133,7 +164,9 @@ export class RecordingOpener {
       const sizeBytes = [...parts.values()].reduce((sum, { length }) => sum + length, 0);
       const head = { ...found.head, partRanges: restored.partRanges, sizeBytes };
       const stays = await isKept(found.stored, async () => parts);
-      const claimed = { ...this.#common, id, head, cipher: found.cipher, isKept: stays, release };
+      const base = found.extended?.base ?? { mark: markOf(found.stored), head };
+      const unstored = found.extended ?? NO_TAIL;
+      const claimed = { ...this.#common, id, head, base, unstored, cipher: found.cipher, isKept: stays, release };
       return { type: 'continued', claimed, restored, originUs: findOriginUs(found, nowUs()) };
     } catch (error) {
       release();

@@ -17,4 +17,11 @@ export interface RecordingStore {
   isClaimed(id: string): Promise<boolean>;
   /** The recording that this tab has last recorded into, also before a reload. */
   ownId: string | undefined;
+  /** The text that this tab keeps across a reload: see `tail.ts`. These three never throw. */
+  readTail(): string | undefined;
+  /** Returns false if the browser refuses it. */
+  writeTail(text: string): boolean;
+  removeTail(): void;
+  /** Calls the listener when the page is left, which is its last chance to act. Returns the function that removes it. */
+  onLeave(listener: () => void): () => void;
 }

@@ -1,23 +1,24 @@
 import { countOf } from '../../../../core/base/text.ts';
 import { MAX_ARCHIVED_EVENTS } from '../../../../core/timeline/archive/archive.ts';
-import { HeartbeatFilter, type IndexedEvent } from '../../../../core/timeline/archive/heartbeat-filter.ts';
 import { EventMerge, targetOf } from '../../../../core/timeline/events/event-merge.ts';
 import type { TimelineEvent } from '../../../../core/timeline/events/event.ts';
 import { ContactTracker } from '../../../../core/timeline/outages/contact-tracker.ts';
-import { describeStorageFailure } from '../../browser/storage-words.ts';
-import type { PartRange, RecordingHead } from './recording-format.ts';
+import { describeStorageFailure, isQuotaError } from '../../browser/storage-words.ts';
+import { PartLayout } from './part-layout.ts';
+import type { RecordingHead, StoredHead } from './recording-format.ts';
 import type { ClaimedRecording } from './recording-opener.ts';
+import { appendTail, dropTail, keepTail, markOf, reduceTail, type Tail, type TailBase } from './tail.ts';
 import { isLossOfContact, isWriteOrFault } from './write-or-fault.ts';
 
 const WRITE_EVERY_MS = 500;
+/** Each attempt at a full storage carries all that waits, so they are rarer. */
+const RETRY_EVERY_US = 2_000_000;
 /** Events of the page itself, such as a kill that a parent reports, can be dated this much earlier than they arrive. */
 const DELAY_US = 100_000;
-/** A slow stream holds up the others only this long, so that a reload of a page that keeps pace loses less than two seconds. */
+/** A slow stream holds up the others only this long, so that a crash of a page that keeps pace loses less than two seconds. */
 const MAX_DELAY_US = 1_200_000;
-/** Heartbeats stay this long, because a late event can still make them matter. */
-const COMPLETE_US = 30_000_000;
-/** The most events that wait for a write which has not ended. */
-const MAX_UNWRITTEN_EVENTS = 200_000;
+/** The most events that wait for a write which has not ended, or for room in the storage. */
+export const MAX_UNWRITTEN_EVENTS = 200_000;
 
 export interface WriterPorts {
   /** The present moment of the timeline. */
@@ -28,18 +29,25 @@ export interface WriterPorts {
   readonly isWaking: () => boolean;
   /** A cluster gets its id only when it is created, which can be after the page has attached. */
   readonly describe: () => Pick<RecordingHead, 'identity' | 'deviceNames'> & { readonly nodeCount: number };
+  /** Asks each node for its whole state, which ends a blind spot. */
+  readonly requestReports: () => void;
   /** Called at most once, if the storage has lost what was written before. The storing goes on. */
   readonly onLoss: () => void;
-  /** Called at most once, with the reason as a sentence, and the error of the storage if there is one. */
-  readonly onEnd: (reason: string, error: unknown) => void;
+  /** Called with the error each time that the storage becomes full. */
+  readonly onFull: (error: unknown) => void;
+  /** Called when a full storage has taken a write again. `isWhole` is false if events were dropped meanwhile. */
+  readonly onRoom: (isWhole: boolean) => void;
+  /** Called at most once, with the reason as a sentence. */
+  readonly onEnd: (reason: string) => void;
 }
 
 interface OpenRecording {
   readonly claimed: ClaimedRecording;
   readonly ports: WriterPorts;
-  head: RecordingHead;
-  /** The number for the next thinned part. */
-  nextThinned: number;
+  layout: PartLayout;
+  /** The state of the storage after the last write that has ended, and after the one that is under way. */
+  stored: TailBase;
+  pending: TailBase | undefined;
   /** Ends the claim. Undefined while the writer is suspended. */
   release: (() => void) | undefined;
 }
@@ -47,37 +55,33 @@ interface OpenRecording {
 /**
  * Stores the events of one attachment. It orders them by itself, because a paused or hidden view takes none.
  *
- * Each write adds a part with all new events. After 30 seconds that part is replaced by what the {@link HeartbeatFilter} keeps, so a
- * recording grows as the archive of a timeline does. The heartbeats on which the filter has not decided have one part of their own. A
- * write is one transaction, so each event is stored at most once, whenever the page ends.
- *
- * Thinning leaves most parts empty. The others move up to consecutive numbers, so two ranges in the head name all parts of an
- * attachment, and a reader can tell exactly which one is missing.
+ * A write is one transaction with all that the storage lacks, so each event is stored at most once, whenever the page ends. While the
+ * storage is full, the events wait in memory. If they become too many, only the person's own stay, and the rest is a blind spot. When
+ * the page is left, its tab keeps what waits: see `tail.ts`.
  */
 export class RecordingWriter {
   /** Undefined once the storing has ended. */
   #merge: EventMerge | undefined;
   readonly #contacts = new ContactTracker();
-  readonly #filter = new HeartbeatFilter((kept) => this.#kept.push(kept));
-  readonly #kept: IndexedEvent[] = [];
-  /** The parts that still have all their heartbeats, the oldest first. */
-  readonly #complete: { readonly number: number; readonly events: readonly IndexedEvent[] }[] = [];
-  /** The sizes of the parts that this writer has stored. */
-  readonly #partBytes = new Map<number, number>();
   #open: OpenRecording | undefined;
-  #hasHead: boolean;
   #isWhole = true;
+  #isFull = false;
+  #mayHaveTail = true;
   readonly #heard = new Set<string>();
+  /** The nodes whose events were dropped, until they report their whole state. */
+  #unreported = new Set<string>();
   #hasWriteOrFault = false;
   /** Never rejects. Undefined while nothing is being opened or written. */
   #work: Promise<void> | undefined;
   #writtenUs = -Infinity;
   #timer: ReturnType<typeof setInterval> | undefined;
+  /** Set while the recording is not claimed yet. */
+  #retryClaim: (() => void) | undefined;
+  #stopListening: (() => void) | undefined;
 
-  /** Events wait until {@link start} or {@link close}. `afterUs` is the time of the last event that is stored already. */
+  /** Events wait until {@link start} or {@link close}. `afterUs` is the time of the last event that is recorded already. */
   constructor(afterUs: number | undefined) {
     this.#merge = new EventMerge(afterUs);
-    this.#hasHead = afterUs !== undefined;
   }
 
   /** Undefined unless it is storing. */
@@ -98,24 +102,23 @@ export class RecordingWriter {
     if (ports === undefined) return;
     if (this.#work === undefined) {
       // A hidden tab can run its timers only once a minute.
-      if (ports.nowUs() - this.#writtenUs > WRITE_EVERY_MS * 1_000) this.#write();
+      if (ports.nowUs() - this.#writtenUs > WRITE_EVERY_MS * 1_000) this.#tick(ports);
     } else if ((this.#merge?.size ?? 0) > MAX_UNWRITTEN_EVENTS) this.#fail(ports, 'The browser’s storage is too slow.');
   }
 
-  start(claiming: Promise<ClaimedRecording>, ports: WriterPorts): void {
-    this.#timer = setInterval(() => this.#write(), WRITE_EVERY_MS);
-    this.#run(ports, async () => {
-      const claimed = await claiming;
-      const { head, release } = claimed;
-      // The first number is that of the undecided heartbeats.
-      this.#open = {
-        claimed,
-        ports,
-        head: { ...head, attachments: head.attachments + 1, nextPart: head.nextPart + 1 },
-        nextThinned: head.nextPart + 1,
-        release,
-      };
-    });
+  /** `claim` is called again while the storage is full, because a lock can need room in it. */
+  start(claim: () => Promise<ClaimedRecording>, ports: WriterPorts): void {
+    this.#timer = setInterval(() => this.#tick(ports), WRITE_EVERY_MS);
+    this.#retryClaim = () =>
+      this.#run(ports, async () => {
+        const claimed = await claim();
+        const { head, unstored, base, store, release } = claimed;
+        const layout = new PartLayout({ ...unstored, head: { ...head, attachments: head.attachments + 1 } });
+        this.#retryClaim = undefined;
+        this.#open = { claimed, ports, layout, stored: base, pending: undefined, release };
+        this.#stopListening = store.onLeave(() => this.#keepTail());
+      });
+    this.#retryClaim();
   }
 
   /** Stores all events that have arrived, and releases the recording. Later events wait for {@link resume}. Never rejects. */
@@ -123,141 +126,156 @@ export class RecordingWriter {
     await this.#finishWork();
     this.#write(Infinity);
     await this.#finishWork();
+    if (this.#isFull) this.#keepTail();
     const open = this.#open;
     open?.release?.();
     if (open !== undefined) open.release = undefined;
   }
 
-  async resume(reclaim: (id: string, attachments: number) => Promise<() => void>): Promise<void> {
+  async resume(reclaim: (id: string, mark: string) => Promise<() => void>): Promise<void> {
     await this.#finishWork();
     const open = this.#open;
     if (open === undefined || open.release !== undefined) return;
     this.#run(open.ports, async () => {
-      open.release = await reclaim(open.claimed.id, open.head.attachments);
+      open.release = await reclaim(open.claimed.id, open.stored.mark);
     });
   }
 
   /** Ends the storing after all events that have arrived. Resolves to true if the storage has the whole timeline. Never rejects. */
   async close(): Promise<boolean> {
     await this.suspend();
-    const isStored = this.#open !== undefined && this.#hasHead && this.#isWhole;
+    const open = this.#open;
+    const isStored = open !== undefined && open.stored.mark !== '' && open.layout.partialUntilIndex === 0;
     this.#end();
-    return isStored;
+    return isStored && this.#isWhole && !this.#isFull;
   }
 
   async #finishWork(): Promise<void> {
     while (this.#work !== undefined) await this.#work;
   }
 
+  #tick(ports: WriterPorts): void {
+    if (this.#work !== undefined || (this.#isFull && ports.nowUs() - this.#writtenUs < RETRY_EVERY_US)) return;
+    if (this.#retryClaim === undefined) return this.#write();
+    this.#writtenUs = ports.nowUs();
+    if ((this.#merge?.size ?? 0) > MAX_UNWRITTEN_EVENTS) this.#fail(ports, 'The browser’s storage is still full.');
+    else this.#retryClaim();
+  }
+
   #write(givenUs?: number): void {
-    const [open, merge] = [this.#open, this.#merge];
-    if (open?.release === undefined || merge === undefined || this.#work !== undefined) return;
+    const open = this.#open;
+    if (open?.release === undefined || this.#work !== undefined) return;
     const { ports } = open;
     this.#writtenUs = ports.nowUs();
     this.#run(ports, async () => {
       const nowUs = ports.nowUs();
-      const events = merge.take(
-        givenUs ?? Math.max(nowUs - MAX_DELAY_US, Math.min(nowUs - DELAY_US, ports.findCompleteUs())),
-      );
+      this.#take(open, givenUs ?? Math.max(nowUs - MAX_DELAY_US, Math.min(nowUs - DELAY_US, ports.findCompleteUs())));
       // A recording without events is not worth an entry. Otherwise the write shows that the page is still there.
-      if (events.length === 0 && open.head.nextIndex === 0) return;
-      const parts = new Map<number, readonly IndexedEvent[]>();
-      open.head = this.#append(open.head, events, parts);
-      this.#thin(open, parts);
-      await this.#store(open, parts);
-      if (open.head.count < MAX_ARCHIVED_EVENTS) return;
+      if (open.layout.head.nextIndex === 0) return;
+      try {
+        await this.#store(open);
+      } catch (error) {
+        if (isQuotaError(error) && open.layout.changedCount > MAX_UNWRITTEN_EVENTS) this.#shed(open);
+        throw error;
+      }
+      if (open.layout.head.count < MAX_ARCHIVED_EVENTS) return;
       this.#fail(ports, `The browser stores at most ${countOf(MAX_ARCHIVED_EVENTS)} events of a timeline.`);
     });
   }
 
-  #append(
-    head: RecordingHead,
-    taken: readonly TimelineEvent[],
-    parts: Map<number, readonly IndexedEvent[]>,
-  ): RecordingHead {
-    const untilUs = taken.at(-1)?.atUs;
-    if (untilUs === undefined) return head;
-    const { nextPart, nextIndex, count } = head;
-    for (const timed of taken) this.#filter.expectLate(timed);
-    const events = this.#contacts.annotate(taken).map((timed, place) => ({ index: nextIndex + place, timed }));
-    this.#complete.push({ number: nextPart, events });
-    parts.set(nextPart, events);
-    const added = events.length;
-    return { ...head, untilUs, nextPart: nextPart + 1, nextIndex: nextIndex + added, count: count + added };
+  #take({ layout }: OpenRecording, untilUs: number): void {
+    const events = (this.#merge?.take(untilUs) ?? []).filter(({ actor, event }) => {
+      if (event.type === 'state-report' || event.type === 'started') this.#unreported.delete(actor);
+      // A reader counts the missed writes at the first applied entry after them, and needs the report's log for that.
+      return event.type !== 'applied' || !this.#unreported.has(actor);
+    });
+    layout.append(this.#contacts.annotate(events));
   }
 
-  #thin(open: OpenRecording, parts: Map<number, readonly IndexedEvent[]>): void {
-    const { head, claimed } = open;
-    let { count, thinnedUntilUs } = head;
-    for (let oldest = this.#complete[0]; oldest !== undefined; oldest = this.#complete[0]) {
-      const endUs = oldest.events.at(-1)?.timed.atUs ?? 0;
-      if (endUs > head.untilUs - COMPLETE_US) break;
-      this.#complete.shift();
-      for (const { timed, index } of oldest.events) this.#filter.add(timed, index);
-      count += this.#kept.length - oldest.events.length;
-      thinnedUntilUs = endUs;
-      parts.set(oldest.number, []);
-      if (this.#kept.length === 0) continue;
-      parts.set(open.nextThinned, this.#kept.splice(0));
-      open.nextThinned += 1;
-    }
-    if (thinnedUntilUs !== head.thinnedUntilUs) parts.set(claimed.head.nextPart, this.#filter.listUndecided());
-    open.head = { ...head, count, thinnedUntilUs };
-  }
-
-  async #store(open: OpenRecording, parts: ReadonlyMap<number, readonly IndexedEvent[]>): Promise<void> {
-    const { claimed, ports, head } = open;
-    const { id, store, cipher, head: before } = claimed;
-    const sealed = new Map([...parts].map(([number, part]) => [number, part[0] && cipher.sealPart(part)]));
-    let { sizeBytes = 0 } = head;
-    for (const [number, part] of sealed) {
-      sizeBytes += (part?.length ?? 0) - (this.#partBytes.get(number) ?? 0);
-      if (part === undefined) this.#partBytes.delete(number);
-      else this.#partBytes.set(number, part.length);
-    }
-    const { identity, deviceNames, nodeCount } = ports.describe();
-    const ownRanges: readonly PartRange[] = [
-      [before.nextPart + 1, open.nextThinned],
-      [this.#complete[0]?.number ?? head.nextPart, head.nextPart],
-    ];
-    open.head = {
-      ...head,
-      identity,
-      savedUs: ports.nowUs(),
-      partRanges: [...(before.partRanges ?? []), ...ownRanges.filter(([from, until]) => from < until)],
-      sizeBytes,
-      nodeCount: Math.max(head.nodeCount ?? 0, nodeCount),
-      deviceNames,
-    };
-    const isKept = claimed.isKept || (claimed.canStay && this.#hasWriteOrFault);
+  async #store(open: OpenRecording): Promise<void> {
+    const { claimed, ports, layout, stored: before } = open;
+    const { id, store, cipher } = claimed;
+    const { parts, confirm } = layout.sealChanges(cipher);
+    const head = describeHead(open);
+    const sealed = this.#sealHead(claimed, head);
+    const after = { mark: markOf(sealed), head };
+    open.pending = after;
     if (store.ownId !== id) store.ownId = id;
-    const { hadHead } = await store.write(id, cipher.sealHead(open.head, isKept), sealed);
-    if (this.#hasHead && !hadHead && this.#isWhole) {
+    const { hadHead } = await store.write(id, sealed, parts).finally(() => (open.pending = undefined));
+    open.stored = after;
+    confirm();
+    // A tail that was made during this write has later events.
+    if (this.#mayHaveTail && layout.head.nextIndex === head.nextIndex) {
+      dropTail(store, id);
+      this.#mayHaveTail = false;
+    }
+    if (before.mark !== '' && !hadHead && this.#isWhole) {
       this.#isWhole = false;
       ports.onLoss();
     }
-    this.#hasHead = true;
+    if (this.#isFull) ports.onRoom(before.head.nextIndex >= layout.partialUntilIndex);
+    this.#isFull = false;
+  }
+
+  #sealHead(claimed: ClaimedRecording, head: RecordingHead): StoredHead {
+    return claimed.cipher.sealHead(head, claimed.isKept || (claimed.canStay && this.#hasWriteOrFault));
+  }
+
+  /** Goes on from what the storage has, with only the person's own events of the time since. */
+  #shed(open: OpenRecording): void {
+    open.layout = new PartLayout(appendTail(open.stored.head, reduceTail(tailOf(open))));
+    this.#unreported = new Set(this.#heard);
+    open.ports.requestReports();
+  }
+
+  /** It does not wait, because the page can end at once. */
+  #keepTail(): void {
+    const open = this.#open;
+    if (open?.release === undefined) return;
+    this.#take(open, Infinity);
+    const { claimed, layout, stored, pending } = open;
+    if (layout.head.nextIndex === stored.head.nextIndex) return;
+    claimed.store.ownId = claimed.id;
+    this.#mayHaveTail = true;
+    const sealHead = (head: RecordingHead): StoredHead => this.#sealHead(claimed, head);
+    keepTail({ ...claimed, sealHead }, pending === undefined ? [stored] : [stored, pending], tailOf(open));
   }
 
   #run(ports: WriterPorts, work: () => Promise<void>): void {
     // Later, because the work can add events.
     this.#work = Promise.resolve()
       .then(work)
-      .catch((error: unknown) => this.#fail(ports, describeStorageFailure(error), error))
+      .catch((error: unknown) => {
+        if (!isQuotaError(error)) return this.#fail(ports, describeStorageFailure(error));
+        if (!this.#isFull) ports.onFull(error);
+        this.#isFull = true;
+      })
       .finally(() => (this.#work = undefined));
   }
 
-  #fail({ onEnd }: WriterPorts, reason: string, error?: unknown): void {
+  #fail({ onEnd }: WriterPorts, reason: string): void {
     if (this.#merge === undefined) return;
     this.#end();
-    onEnd(reason, error);
+    onEnd(reason);
   }
 
   #end(): void {
     clearInterval(this.#timer);
+    this.#stopListening?.();
     this.#open?.release?.();
     this.#open = undefined;
     this.#merge = undefined;
-    this.#complete.length = 0;
   }
+}
+
+function describeHead({ layout: { head }, stored, ports }: OpenRecording): RecordingHead {
+  const { identity, deviceNames, nodeCount } = ports.describe();
+  const mostNodes = Math.max(head.nodeCount ?? 0, stored.head.nodeCount ?? 0, nodeCount);
+  return { ...head, identity, savedUs: ports.nowUs(), nodeCount: mostNodes, deviceNames };
+}
+
+function tailOf(open: OpenRecording): Tail {
+  const { layout, stored } = open;
+  const { partialUntilIndex } = layout;
+  return { head: describeHead(open), events: layout.listChanged(stored.head.nextIndex), partialUntilIndex };
 }

@@ -5,7 +5,7 @@ import type { Timeline } from '../../../../core/timeline/timeline.ts';
 import { createTimeline } from '../../create-timeline.ts';
 import { huesByNumber } from '../../../../core/timeline/view/term-hues.ts';
 import { finishInSlices } from '../../run/time-slices.ts';
-import { findHoles, markHoles } from './holes.ts';
+import { findHoles, markHoles, type OpenedParts } from './holes.ts';
 import type { PartRange, RecordingCipher, RecordingHead } from './recording-format.ts';
 import { listExpectedParts } from './stored-recording.ts';
 
@@ -25,14 +25,15 @@ export interface RestoredRecording {
   readonly hasHole: boolean;
 }
 
-/** Resolves to undefined if no event can be read. The page goes on drawing meanwhile. */
+/** `unstored` are further parts. Resolves to undefined if no event can be read. The page goes on drawing meanwhile. */
 export async function readRecording(
   head: RecordingHead,
   parts: ReadonlyMap<number, Uint8Array>,
   cipher: RecordingCipher,
+  unstored: OpenedParts = new Map(),
 ): Promise<RestoredRecording | undefined> {
   try {
-    return await finishInSlices(restoreRecording(head, parts, cipher));
+    return await finishInSlices(restoreRecording(head, parts, cipher, unstored));
   } catch {
     // Its events make no timeline.
     return undefined;
@@ -43,9 +44,10 @@ function* restoreRecording(
   head: RecordingHead,
   sealed: ReadonlyMap<number, Uint8Array>,
   cipher: RecordingCipher,
+  unstored: OpenedParts,
 ): Generator<undefined, RestoredRecording | undefined, void> {
-  const parts = new Map<number, readonly IndexedEvent[] | undefined>();
-  const indexed: IndexedEvent[] = [];
+  const parts = new Map(unstored);
+  const indexed: IndexedEvent[] = [...unstored.values()].flatMap((part) => part ?? []);
   let pausedCount = 0;
   for (const [number, bytes] of sealed) {
     const part = cipher.openPart(bytes);
@@ -59,7 +61,7 @@ function* restoreRecording(
   indexed.sort((one, other) => one.index - other.index);
   const partRanges = listExpectedParts(head, parts);
   const holes = findHoles(partRanges, parts);
-  const all = markHoles(indexed, holes, head.config);
+  const all = markHoles(indexed, holes, head.config, head.untilUs);
 
   const timeline = createTimeline(head.config, { termHues: huesByNumber, thinnedUntilUs: head.thinnedUntilUs });
   const outages = new LiveOutages(head.config);

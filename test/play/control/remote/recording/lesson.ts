@@ -24,6 +24,7 @@ interface LessonPage {
   readonly timeline: Shown['timeline'];
   readonly recordings: ReturnType<MemoryRecordings['openPage']>;
   readonly close: () => Promise<void>;
+  readonly reload: () => Promise<LessonPage>;
   readonly write: (format: Parameters<typeof exportShown>[1], filter?: Parameters<typeof exportShown>[2]) => string;
 }
 
@@ -54,7 +55,7 @@ export function startLesson(play: (run: TrueRun) => void = () => undefined, trou
     recordings = browser.openPage(),
     clockUs = 0,
     maxSockets = Infinity,
-  }: PageOptions = {}) => {
+  }: PageOptions = {}): Promise<LessonPage> => {
     let sockets = 0;
     const attaching = RemoteCluster.attach({
       address: `ws://${run.followers[0]}:1`,
@@ -82,12 +83,17 @@ export function startLesson(play: (run: TrueRun) => void = () => undefined, trou
     const notices: Extract<ClusterUpdate, { type: 'notice' }>[] = [];
     page.subscribe((update) => update.type === 'notice' && notices.push(update));
     const { timeline } = shownOf(page);
-    /** Without notice, as a reload does. */
+    /** Without notice, as a crash does. */
     const close = (): Promise<void> => {
       recordings.close();
       return page.dispose();
     };
-    return { page, notices, timeline, recordings, close, write: exportShown.bind(undefined, shownOf(page)) };
+    const reload = async (): Promise<LessonPage> => {
+      recordings.leave();
+      await page.dispose();
+      return open({ token, recordings: browser.openPage(recordings) });
+    };
+    return { page, notices, timeline, recordings, close, reload, write: exportShown.bind(undefined, shownOf(page)) };
   };
   const age = (milliseconds: number): void => {
     for (const one of browser.stored.values()) one.head = { ...one.head, savedMs: Date.now() - milliseconds };

@@ -7,23 +7,57 @@ export interface StoredRecording {
   readonly parts: Map<number, Uint8Array>;
 }
 
+interface TabItems {
+  ownId: string | undefined;
+  tail: string | undefined;
+}
+
+export interface MemoryPage extends RecordingStore, TabItems {
+  /** Ends the page without notice, as a crash does: it writes nothing more, and its locks are free. */
+  readonly close: () => void;
+  /** Ends the page as a reload does. */
+  readonly leave: () => void;
+}
+
 /** The recordings of one browser. */
 export class MemoryRecordings {
   readonly stored = new Map<string, StoredRecording>();
   /** Each write fails with it. */
   failure: Error | undefined;
+  /** Each write waits for these, before and after it takes effect. */
+  beforeWrite: Promise<void> | undefined;
+  afterWrite: Promise<void> | undefined;
+  maxTailLength = Infinity;
   readonly #holders = new Map<string, object>();
 
-  /** `close` ends the page without notice: it writes nothing more, and its locks are free. */
-  openPage(ownId?: string): RecordingStore & { close: () => void } {
+  /** `tab` is what the page finds in `sessionStorage`. It gets a copy, as a duplicated tab does. */
+  openPage(tab: Partial<TabItems> = {}): MemoryPage {
     const { stored } = this;
     const holders = this.#holders;
     let isClosed = false;
-    const page: RecordingStore & { close: () => void } = {
-      ownId,
+    const listeners = new Set<() => void>();
+    const page: MemoryPage = {
+      ownId: tab.ownId,
+      tail: tab.tail,
+      readTail: () => page.tail,
+      writeTail: (text) => {
+        if (text.length > this.maxTailLength) return false;
+        if (!isClosed) page.tail = text;
+        return true;
+      },
+      removeTail: () => void (isClosed || (page.tail = undefined)),
+      onLeave: (listener) => {
+        listeners.add(listener);
+        return () => void listeners.delete(listener);
+      },
+      leave: () => {
+        for (const listener of listeners) listener();
+        page.close();
+      },
       readHeads: async () => new Map([...stored].map(([id, { head }]) => [id, head])),
       readParts: async (id) => new Map([...(stored.get(id)?.parts ?? [])].reverse()),
       write: async (id, head, changes) => {
+        await this.beforeWrite;
         if (isClosed) return { hadHead: true };
         if (this.failure !== undefined) throw this.failure;
         if (holders.get(id) !== page) throw new Error('A page writes a recording that it has not claimed.');
@@ -34,6 +68,7 @@ export class MemoryRecordings {
         }
         const hadHead = stored.has(id);
         stored.set(id, { head, parts });
+        await this.afterWrite;
         return { hadHead };
       },
       delete: async (id) => void stored.delete(id),

@@ -54,11 +54,14 @@ async function record(
   const opener = new RecordingOpener(browser.openPage(), token, token === INVITATION);
   const claiming = opener.begin('cluster', defaultRunConfig, Date.now() * 1_000);
   const writer = new RecordingWriter(undefined);
-  writer.start(claiming, {
+  writer.start(() => claiming, {
     nowUs: () => 3e6,
     findCompleteUs: () => 3e6,
     isWaking: () => isWaking,
     describe: () => ({ identity: 'cluster', nodeCount: 5, deviceNames: { n1: 'lectern' } }),
+    requestReports: () => undefined,
+    onFull: () => undefined,
+    onRoom: () => undefined,
     onLoss: () => expect.unreachable(),
     onEnd: (reason) => expect.unreachable(reason),
   });

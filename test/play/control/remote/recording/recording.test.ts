@@ -90,7 +90,7 @@ it('two tabs write two recordings, each returns to its own, and a new tab takes 
   await pass(1_000);
   expect(browser.stored.size).toBe(2);
   await Promise.all([first.close(), second.close()]);
-  const reloaded = await open({ recordings: browser.openPage(second.recordings.ownId) });
+  const reloaded = await open({ recordings: browser.openPage(second.recordings) });
   expect(reloaded.timeline.view.atUs).toBeLessThan(2_000_000);
   await reloaded.close();
   const later = await open();
@@ -184,7 +184,7 @@ it('after an hour the old timeline is under Runs, and after 30 days it is delete
   expect(browser.stored.size).toBe(0);
 });
 
-it('without a token nothing is stored, and a full storage ends only the storing: the page says each once', async () => {
+it('without a token nothing is stored, and a storage that fails ends only the storing: the page says each once', async () => {
   const { pass, open, browser } = startLesson();
   const untokened = await open({ token: '' });
   await pass(2_000);
@@ -195,10 +195,10 @@ it('without a token nothing is stored, and a full storage ends only the storing:
 
   const { notices, timeline } = await open();
   await pass(1_000);
-  browser.failure = new DOMException('', 'QuotaExceededError');
+  browser.failure = new Error('The disk is gone');
   await pass(3_000);
   expect(notices.map(({ message }) => message)).toEqual([
-    'The browser’s storage is full. A reload loses the timeline from here on, so save it with Share and export. To make room, delete entries of Runs.',
+    'The browser’s storage has failed: The disk is gone. A reload loses the timeline from here on, so save it with Share and export.',
   ]);
   expect(timeline.view.atUs).toBeGreaterThan(4_000_000);
 });
