@@ -7,6 +7,7 @@ import { launchFirefox } from '../../support/browsers/firefox.ts';
 import { launchWebKit } from '../../support/browsers/webkit.ts';
 import { browserArgs } from '../support/browser.ts';
 import { Tab } from './tab.ts';
+import { printStorageOf } from '../support/storage-report.ts';
 
 const LAPTOP = { width: 1366, height: 768 };
 export const PHONE = { width: 450, height: 760 };
@@ -23,16 +24,20 @@ type Open = (address?: string, viewport?: Viewport) => Promise<Tab>;
 export function describeInEngines(defineTests: (open: Open) => void): void {
   for (const { name, isInstalled, launch } of engines) {
     let browser: DrivenBrowser | undefined;
+    const tabs: Tab[] = [];
     const open: Open = async (address = '', viewport = LAPTOP) => {
       if (browser === undefined) {
         const launched = await launch();
         browser = launched;
-        onTestFinished(() => {
+        onTestFinished(async ({ task }) => {
           browser = undefined;
+          const opened = tabs.splice(0);
+          if (task.result?.state === 'fail') await printStorageOf(opened);
           return launched.close();
         });
       }
       const tab = new Tab(await browser.openTab(viewport));
+      tabs.push(tab);
       await tab.open(new URL(address, inject('siteUrl')).href);
       return tab;
     };
