@@ -5,7 +5,7 @@ import { toStorageError } from '../src/core/storage/storage-failure.ts';
 import { LevelStorage } from '../src/core/storage/level-storage.ts';
 import { connectToPageDisk, type PageDisks, type UsePageDisks } from '../src/play/node-worker/page-disks.ts';
 import type { StorageDelay, StorageIsDelayed } from '../src/play/node-worker/protocol.ts';
-import { DISK_LIMIT_MS, TimeLimitError, waitFor } from '../src/play/control/browser/wait.ts';
+import { DISK_LIMIT_MS, SILENT_STORAGE, TimeLimitError, waitFor } from '../src/play/control/browser/wait.ts';
 import { StorageError } from '../src/core/driver/ports.ts';
 
 /** Replaces IndexedDB if the browser blocks that. */
@@ -19,24 +19,26 @@ addEventListener(
 );
 
 /** `request` calls its argument at the event `blocked`. That alone is no reason to tell, because a worker that has just ended causes it. */
-async function waitForDisk<Value>(request: (onBlocked: () => void) => Promise<Value>): Promise<Value> {
+async function waitForDisk<Value>(
+  request: (onBlocked: () => void) => Promise<Value>,
+  limitMs = DISK_LIMIT_MS,
+): Promise<Value> {
   let storageDelay: StorageDelay = 'slow';
   const answer = request(() => (storageDelay = 'blocked'));
   const onSlow = (): void => postMessage({ storageDelay } satisfies StorageIsDelayed);
-  return waitFor(answer, { limitMs: DISK_LIMIT_MS, onSlow }).catch((error: unknown) => {
+  return waitFor(answer, { limitMs, onSlow }).catch((error: unknown) => {
     if (!(error instanceof TimeLimitError)) throw error;
     if (storageDelay === 'blocked') {
       throw new StorageError('blocked', 'Another tab has the database open.', { advice: 'Close it, and try again.' });
     }
-    const problem = `The browser’s storage has not answered for ${DISK_LIMIT_MS / 1_000} s.`;
-    throw new StorageError('failed', problem, { advice: 'Try again, or reload the page.' });
+    throw new StorageError('failed', SILENT_STORAGE, { advice: 'Try again, or reload the page.' });
   });
 }
 
 /** IndexedDB has no event for an open that waits behind another page's upgrade or deletion, so that counts as slow too. */
-function openStorage(databaseName: string, cluster: string, node: string): Promise<LevelStorage> {
+function openStorage(databaseName: string, cluster: string, node: string, limitMs?: number): Promise<LevelStorage> {
   if (pageDisks !== undefined) return LevelStorage.open(connectToPageDisk(pageDisks, databaseName), { cluster, node });
-  return waitForDisk(() => openBrowserStorage(databaseName, { cluster, node }));
+  return waitForDisk(() => openBrowserStorage(databaseName, { cluster, node }), limitMs);
 }
 
 function deleteStorage(databaseName: string, onBlocked: () => void): Promise<void> {
@@ -51,10 +53,10 @@ function deleteStorage(databaseName: string, onBlocked: () => void): Promise<voi
 /** The entry of a node's worker, which stores in an IndexedDB database. */
 expose(
   new NodeWorkerService({
-    openDatabase: async ({ databaseName, cluster, id }) => {
-      const storage = await openStorage(databaseName, cluster, id);
+    openDatabase: async ({ databaseName, cluster, id, limitMs }) => {
+      const storage = await openStorage(databaseName, cluster, id, limitMs);
       return {
-        load: (begun) => storage.load(begun),
+        load: (begun) => waitForDisk(() => storage.load(begun), limitMs),
         write: (write) => storage.write(write),
         damage: (damage) => storage.damage(damage),
         fill: (disk) => storage.fill(disk.records({ cluster, node: id })),

@@ -44,8 +44,8 @@ import {
   storeViewsOf,
   type TabView,
 } from './state/tab-view.ts';
-import { isNewClusterWished } from '../play/control/workers/new-cluster-wish.ts';
 import { hasLostLinkJournal, takeIsBesideOtherTab } from '../play/control/workers/node-database.ts';
+import { SLOW_STORAGE, waitFor } from '../play/control/browser/wait.ts';
 
 // In a browser that is too old, a sentence has replaced it. The address then stays whole, so that another browser can open it.
 const root = document.querySelector('#root');
@@ -228,13 +228,25 @@ async function startReplayed(open: (startWith: StartPage<WiredPlayground>) => Pr
   }
 }
 
-/** Restores the run from the tab's journal. If another tab has that, only the saved runs have the person's changes. */
+/** A page can wait 12 s for the locks of other pages, also with a fast storage. */
+const SLOT_LIMIT_MS = 20_000;
+const NO_SLOT =
+  'The browser’s storage has not answered in time. If you changed this tab’s run, look for it under Runs.';
+
+/** Restores the run from the tab's journal. If another tab has that, or may have, only the saved runs have the person's changes. */
 async function startRestored(view: RunView): Promise<void> {
-  if (view === NEW_CLUSTER_VIEW || !(await hasLostLinkJournal())) {
-    start(createWorkerCluster('last'), { view });
-    return;
-  }
+  const onSlow = (): void =>
+    reactRoot.render(
+      <p className="start-message translate" role="status">
+        {SLOW_STORAGE}
+      </p>,
+    );
+  const isLost =
+    view !== NEW_CLUSTER_VIEW &&
+    (await waitFor(hasLostLinkJournal(), { limitMs: SLOT_LIMIT_MS, onSlow }).catch(() => 'unknown'));
+  if (isLost === false) return void start(createWorkerCluster('last'), { view });
   const playground = start(createWorkerCluster());
+  if (isLost === 'unknown') playground.actions.notify('problem', NO_SLOT);
   const { savedId } = view;
   if (savedId === undefined || NAMES_RUN.test(location.hash)) return;
   const reopen = async (): Promise<void> =>
@@ -253,7 +265,7 @@ async function chooseFirstView(): Promise<TabView> {
   const stored = await readStoredView();
   const { hash } = location;
   // In place of a link or a challenge that did not open. The page's own cluster stays as it is.
-  if (isNewClusterWished('link')) return NEW_CLUSTER_VIEW;
+  if (webStorage.startsAnew.read() === 'link') return NEW_CLUSTER_VIEW;
   if (stored.type === 'link' && stored.hash === hash) return stored;
   if (hash.startsWith('#run=')) return { type: 'link', hash, title: SHARED };
   // Both would open at the same time. The attempt is among the saved runs.

@@ -13,8 +13,9 @@ import {
   WRONG_TOKEN_CODE,
 } from '../core/watch-protocol.ts';
 import { loadChunk } from '../../play/control/load-chunk.ts';
-import { readPageToken, servedAddress } from '../../play/control/remote/served-page.ts';
+import { servedAddress } from '../../play/control/remote/served-page.ts';
 import type { ExamUpdate, WatchExaminer } from './examiner.ts';
+import { webStorage } from '../../play/control/browser/stored-names.ts';
 
 const ENDED = 'whitewater test --watch has ended. Start it again, and open the address that it prints.';
 const closeReasons: Readonly<Record<number, string>> = {
@@ -28,7 +29,7 @@ type Reply = Extract<WatchMessage, { readonly call: number }>;
 /** Connects to the `whitewater test --watch` that serves this page. Rejects with a sentence. */
 export function connectWatchExaminer(
   address: string = servedAddress(),
-  token: string = readPageToken(address) ?? '',
+  token: string = webStorage.token(address).read() ?? '',
 ): Promise<WatchExaminer> {
   return new Promise((resolve, reject) => {
     const socket = new WebSocket(address + WATCH_PATH);

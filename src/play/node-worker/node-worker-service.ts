@@ -172,7 +172,7 @@ export class NodeWorkerService implements NodeWorkerControl {
       const database = await this.#options.openDatabase({ ...options, databaseName });
       if (disk !== undefined) await database.fill(disk);
       const isUp = this.#simulator?.nodes.has(id) === true;
-      return isUp ? await this.#load(database, true) : { type: 'opened', atUs: -1 };
+      return isUp ? await this.#load(database, true) : { type: 'opened' };
     } catch (error) {
       return openFailure(id, error);
     }
@@ -181,7 +181,7 @@ export class NodeWorkerService implements NodeWorkerControl {
   async #load(database: NodeDatabase, hasBegun: boolean): Promise<OpenResult> {
     const recovered = await database.load(hasBegun);
     this.#opened = { database, recovered };
-    return { type: 'opened', atUs: recovered.atUs };
+    return { type: 'opened' };
   }
 
   async #answer(node: RunningNode, grant: Grant, reply: (answer: Answer) => void): Promise<void> {

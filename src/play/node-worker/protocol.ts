@@ -72,11 +72,11 @@ export interface OpenOptions {
   readonly cluster: string;
   /** True if the node has stored something before. An empty database is then a lost one. */
   readonly hasBegun: boolean;
+  /** How long the worker waits for the database, in real milliseconds. Infinity if the page has its own limit. */
+  readonly limitMs?: number;
 }
 
-/** `atUs` is the virtual moment of the last write in the database, or -1. */
-export type OpenResult =
-  { readonly type: 'opened'; readonly atUs: number } | { readonly type: 'failed'; readonly message: string };
+export type OpenResult = { readonly type: 'opened' } | { readonly type: 'failed'; readonly message: string };
 
 export interface StartOptions extends SimulationOptions {
   readonly world: World;

@@ -1,5 +1,5 @@
 import { Activity, type ReactNode, useEffect, useRef, useState } from 'react';
-import { reloadWithNewCluster } from '../../play/control/workers/new-cluster-wish.ts';
+import { webStorage } from '../../play/control/browser/stored-names.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../state/hooks.ts';
 import type { Playground } from '../state/store.ts';
 import { Button } from '../widgets/button.tsx';
@@ -88,7 +88,9 @@ function MissingRunMessage() {
   const startAnew = (): void => {
     const isBeside = store.getState().opened !== undefined;
     if (isBeside) replaceAddress(location.pathname + location.search);
-    reloadWithNewCluster(isBeside ? 'link' : 'slot');
+    // Only a reload ends all that the restore waits for, so the next page starts the new cluster.
+    webStorage.startsAnew.write(isBeside ? 'link' : 'slot');
+    location.reload();
   };
   const progress = usePlayground(({ clock }) => clock.progress);
   return (

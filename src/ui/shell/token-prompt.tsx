@@ -4,14 +4,15 @@ import { splitFragment } from '../../adapter/protocol/token-source.ts';
 import { errorMessage } from '../../core/base/errors.ts';
 import type { AttachedCluster } from '../../play/control/cluster-switcher.ts';
 import { attachFromPage } from '../../play/control/remote/attach-from-page.ts';
-import { readPageToken, servedAddress, takeTokenFromAddress } from '../../play/control/remote/served-page.ts';
+import { servedAddress, takeTokenFromAddress } from '../../play/control/remote/served-page.ts';
 import { Button } from '../widgets/button.tsx';
 import './token-prompt.css';
+import { webStorage } from '../../play/control/browser/stored-names.ts';
 
 /** Asks for the token of the node that serves this page, after its `refusal`. Resolves to undefined if the person goes on without. */
 export function askForToken(root: Root, refusal: Error): Promise<AttachedCluster | undefined> {
   // A first visit has done nothing wrong.
-  const problem = readPageToken(servedAddress()) === undefined ? undefined : refusal.message;
+  const problem = webStorage.token(servedAddress()).read() === undefined ? undefined : refusal.message;
   return new Promise((resolve) => root.render(<TokenPrompt firstProblem={problem} onDone={resolve} />));
 }
 

@@ -145,6 +145,33 @@ it('the copy of a tab shows the changed run beside its cluster, and a reload kee
   }
 });
 
+it('the copy of a tab waits for slow locks, says so, and shows the changed run', async () => {
+  const { page, context } = await openPlayground(options);
+  await waysBeside['a link']?.(page);
+  await page.getByRole('button', { name: 'Back to my cluster' }).first().waitFor();
+  await writeCity(page, 'Oslo');
+  await expect.poll(() => listSavedValues(page)).toContain('Oslo');
+  await expect.poll(() => page.evaluate(() => JSON.stringify(sessionStorage))).toContain('savedId');
+  const initScript = `{
+    Object.assign(sessionStorage, ${await page.evaluate(() => JSON.stringify(sessionStorage))});
+    const request = navigator.locks.request.bind(navigator.locks);
+    const told = new Promise((end) => setInterval(() => document.body?.textContent.includes('storage is slow') && end(), 50));
+    navigator.locks.request = (...parts) => told.then(() => request(...parts));
+  }`;
+  const copy = await openPlayground({ ...options, context, initScript });
+  await expect.poll(async () => JSON.stringify((await getRun(copy.page)).actions)).toContain('Oslo');
+});
+
+it('Runs has the cluster of a second tab whose localStorage a crash has lost', async () => {
+  const { page, context } = await openPausedPlayground(options);
+  const second = await openPlayground({ ...options, context, initScript: 'Storage.prototype.setItem = () => {}' });
+  await writeCity(second.page, 'Oslo');
+  await second.page.close();
+  await reloadPage(page);
+  await page.getByRole('tab', { name: 'Runs' }).click();
+  await expect.poll(() => listSavedValues(page)).toContain('Oslo');
+});
+
 it('Runs has the cluster of a closed second tab, and not again after its deletion', slow, async () => {
   const first = await openPausedPlayground(options);
   const { context } = first;

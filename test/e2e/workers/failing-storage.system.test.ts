@@ -100,6 +100,25 @@ describe('A restore that makes no progress', () => {
   });
 });
 
+it('A disk that never answers ends the restore after one limit, and the next page restores the cluster', async () => {
+  const page = await openWithKey();
+  await page.addInitScript(`if ('hangs' in sessionStorage) {
+    const repeat = setInterval;
+    globalThis.setInterval = (run, ms) => repeat(run, ms === 1_000 && 'isReading' in globalThis ? 1 : ms);
+    const { postMessage } = Worker.prototype;
+    Worker.prototype.postMessage = function (message, ...rest) {
+      if (message.path?.[0] !== 'read') postMessage.call(this, message, ...rest);
+      else globalThis.isReading = true;
+    };
+  }`);
+  await reloadWith(page, { hangs: 'no database' });
+  await expect.poll(() => readNotices(page)).toContain('has not answered for 120 s. The cluster stays stored.');
+  await page.getByText('Not restored').waitFor();
+  await endFaults(page);
+  await reloadPage(page);
+  expect(await hasKey(page)).toBe(true);
+});
+
 it('A link that waits for the storage offers a new cluster, and the own cluster stays', async () => {
   const page = await openWithKey();
   const link = encodeLink({ ...(await getRun(page)), actions: [] }, { moment: { atUs: 0 } });

@@ -1,25 +1,26 @@
 import { isQuotaError } from './storage-words.ts';
 import { databaseNames } from './stored-names.ts';
 
-const answers = new WeakMap<IDBFactory, Promise<boolean>>();
+const answers = new WeakMap<IDBFactory, Promise<unknown>>();
 
 /** Resolves to false if the browser blocks IndexedDB, as it does with blocked cookies and in frames of other sites. */
 export async function canUseIndexedDb(): Promise<boolean> {
   try {
-    const answer = answers.get(indexedDB) ?? tryToOpen(indexedDB).catch(() => false);
-    answers.set(indexedDB, answer);
-    return await answer;
-  } catch {
-    return false;
+    if (!answers.has(indexedDB)) answers.set(indexedDB, hasDatabase(databaseNames.check));
+    await answers.get(indexedDB);
+    return true;
+  } catch (error) {
+    // Stored data can still be read, and each write reports the full storage.
+    return isQuotaError(error);
   }
 }
 
-function tryToOpen(factory: IDBFactory): Promise<boolean> {
-  return new Promise<boolean>((resolve) => {
-    const opening = factory.open(databaseNames.check);
+/** Never creates the database. */
+export function hasDatabase(name: string): Promise<boolean> {
+  return new Promise((resolve, reject) => {
+    const opening = indexedDB.open(name);
     opening.onupgradeneeded = () => {
-      resolve(true);
-      // So the database is never created.
+      resolve(false);
       opening.transaction?.abort();
     };
     opening.onsuccess = () => {
@@ -29,8 +30,7 @@ function tryToOpen(factory: IDBFactory): Promise<boolean> {
     opening.onerror = (event) => {
       // Otherwise Firefox reports the abort as an uncaught error.
       event.preventDefault();
-      // Stored data can still be read, and each write reports the full storage.
-      resolve(isQuotaError(opening.error));
+      reject(opening.error ?? new Error(`${name} did not open.`));
     };
   });
 }

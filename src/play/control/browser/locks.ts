@@ -3,6 +3,9 @@ import { loadChunk } from '../load-chunk.ts';
 import { hasReleasedStorage, holdWhileShown } from './page-hold.ts';
 import { databaseNames } from './stored-names.ts';
 
+/** The page before a reload can still have its locks for a moment, milliseconds. */
+export const RELEASE_WAIT_MS = 2_000;
+
 type Release = () => void;
 
 /**

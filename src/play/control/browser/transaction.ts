@@ -36,8 +36,17 @@ export function transact<Result>(
   });
 }
 
-/** All records of a store, in the order of their keys. */
-export async function readRecords(store: UseStore): Promise<readonly (readonly [key: string, record: unknown])[]> {
-  const [keys, values] = await transact(store, 'readonly', (all) => [all.getAllKeys(), all.getAll()] as const);
-  return keys.result.flatMap((key, place) => (typeof key === 'string' ? [[key, values.result[place]] as const] : []));
+/** The records whose keys have that prefix, in the order of their keys, each with the rest of its key. */
+export async function readRecords(store: UseStore, prefix = ''): Promise<readonly (readonly [string, unknown])[]> {
+  const range = prefix === '' ? undefined : keysWith(prefix);
+  const [keys, values] = await transact(
+    store,
+    'readonly',
+    (all) => [all.getAllKeys(range), all.getAll(range)] as const,
+  );
+  return keys.result.flatMap((key, place) =>
+    typeof key === 'string' ? [[key.slice(prefix.length), values.result[place]] as const] : [],
+  );
 }
+
+export const keysWith = (prefix: string): IDBKeyRange => IDBKeyRange.bound(prefix, `${prefix}\uFFFF`);

@@ -1,7 +1,9 @@
 /** After this long the page says that it waits for the storage, in real milliseconds. */
 export const SLOW_STORAGE_MS = 5_000;
+export const SLOW_STORAGE = 'The browser’s storage is slow. The cluster continues as soon as it answers.';
 /** A node's disk gets this long, because the first visit on a busy machine can take many seconds. Real milliseconds. */
 export const DISK_LIMIT_MS = 120_000;
+export const SILENT_STORAGE = `The browser’s storage has not answered for ${DISK_LIMIT_MS / 1_000} s.`;
 const TICK_MS = 1_000;
 
 /** The time ran out. That says nothing about what is stored, and the request can still take effect. */

@@ -6,7 +6,7 @@ import { openNodeSocket } from '../../member-worker/node-socket.ts';
 import { HostedLink } from './hosted-link.ts';
 import { browserSeats, findHostedAccess } from './hosted-page.ts';
 import { probeParent } from './probe-parent.ts';
-import { isHostedPage, readPageToken, savePageToken, servedAddress } from './served-page.ts';
+import { isHostedPage, servedAddress } from './served-page.ts';
 import { RemoteCluster } from './remote-cluster.ts';
 import { UnopenedError } from './remote-nodes.ts';
 import { describeMissingAccess } from './local-network-access.ts';
@@ -14,6 +14,7 @@ import { browserMembers } from './browser-members.ts';
 import { indexedDbStore } from './recording/indexed-db-store.ts';
 import { noteUsedSecret } from './recording/page-secrets.ts';
 import { createPageClock } from './page-clock.ts';
+import { webStorage } from '../browser/stored-names.ts';
 
 /** Attaches this page to a cluster. The tab remembers an accepted token until it is closed. */
 export async function attachFromPage(text: string, token?: string): Promise<AttachedCluster> {
@@ -21,7 +22,7 @@ export async function attachFromPage(text: string, token?: string): Promise<Atta
   if ('error' in parsed) throw new ClusterError(parsed.error);
   const { address } = parsed;
   const access = isHostedPage() && address === servedAddress() ? await findHostedAccess() : undefined;
-  const knownToken = access?.secret ?? token ?? parsed.token ?? readPageToken(address);
+  const knownToken = access?.secret ?? token ?? parsed.token ?? webStorage.token(address).read();
   const cluster = await RemoteCluster.attach({
     address,
     token: knownToken,
@@ -40,6 +41,6 @@ export async function attachFromPage(text: string, token?: string): Promise<Atta
     throw message === undefined ? error : new ClusterError(message, { cause: error });
   });
   if (knownToken !== undefined) noteUsedSecret(knownToken, access !== undefined);
-  if (knownToken !== undefined && access === undefined) savePageToken(address, knownToken);
+  if (knownToken !== undefined && access === undefined) webStorage.token(address).write(knownToken);
   return cluster;
 }

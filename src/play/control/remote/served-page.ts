@@ -25,15 +25,6 @@ export function servedAddress(): string {
   return new URL('.', location.origin + location.pathname).href.replace(/^http/, 'ws').slice(0, -1);
 }
 
-/** The token that this tab has for the cluster at an address such as `ws://127.0.0.1:4101`. Other tabs cannot read it. */
-export function readPageToken(address: string): string | undefined {
-  return webStorage.token(address).read();
-}
-
-export function savePageToken(address: string, token: string): void {
-  webStorage.token(address).write(token);
-}
-
 /**
  * Moves the token from the page's address, where `whitewater cluster` puts it as `#token=…`, into the storage of this tab. Afterwards
  * nothing that is made from the address contains it: bookmarks, links, the browser's history. A run in the address stays there.
@@ -44,6 +35,6 @@ export function takeTokenFromAddress(): boolean {
   const { token, rest } = splitFragment(location.hash);
   if (token === undefined) return false;
   history.replaceState(history.state, '', `${location.pathname}${location.search}${rest === '' ? '' : `#${rest}`}`);
-  savePageToken(servedAddress(), token);
+  webStorage.token(servedAddress()).write(token);
   return true;
 }

@@ -6,7 +6,7 @@ import { MAX_RUN_US, MAX_SEED, type Run, RUN_TIME_LIMIT, type RunConfig } from '
 import { inverseOf } from '../../../core/run/inverse.ts';
 import type { View } from '../../../core/timeline/view/view.ts';
 import type { World } from '../../../core/run/world.ts';
-import { ChunkLoadError, loadChunk } from '../load-chunk.ts';
+import { loadChunk } from '../load-chunk.ts';
 import type { ClockStatus } from '../clock-status.ts';
 import type { ClusterControl } from '../cluster-control.ts';
 import { ClusterError } from '../cluster-error.ts';
@@ -18,7 +18,7 @@ import type { ActionMark, RequestIds, CommandPart, Undoable, UndoStack } from '.
 import { CLOSED, ClusterBase, describeRefusal, requirePossible } from './cluster-base.ts';
 import type { Recording, RunMoment } from './journal.ts';
 import { loadPacingRules } from './pacer.ts';
-import { openFirstRun } from './first-run.ts';
+import { leavesRunStored, openFirstRun } from './first-run.ts';
 import { RunJumps } from './run-jumps.ts';
 import { RunLoop } from './run-loop.ts';
 import type { RunOptions } from './run-options.ts';
@@ -72,7 +72,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
   /** Each performs its actions if they are due. */
   readonly #duringJumps = new Set<() => Promise<void>>();
   /** Why the saved run cannot be restored before a reload. */
-  #restoreFailure: ChunkLoadError | undefined;
+  #restoreFailure: Error | undefined;
 
   protected constructor(options: RunOptions) {
     super();
@@ -104,7 +104,7 @@ export class EngineCluster extends ClusterBase implements ClusterControl {
       try {
         await openFirstRun(loop, this.#jumps, () => this.#pendingReplacements > 0);
       } catch (error) {
-        if (error instanceof ChunkLoadError && loop.state === 'opening') this.#restoreFailure = error;
+        if (leavesRunStored(loop, error)) this.#restoreFailure = error;
         throw error;
       } finally {
         const hasFailed = this.#restoreFailure !== undefined;

@@ -8,6 +8,7 @@ import type { SavedRun } from './journal.ts';
 import type { RunJumps } from './run-jumps.ts';
 import type { RunLoop } from './run-loop.ts';
 import { Replay } from './run-session.ts';
+import { TimeLimitError } from '../browser/wait.ts';
 
 /** The least time between two reports of progress, in real milliseconds. The page draws each one. */
 const PROGRESS_WALL_MS = 200;
@@ -31,6 +32,11 @@ export async function openFirstRun(loop: RunLoop, jumps: RunJumps, isUnwanted: (
   if (saved === undefined && openedAtMs !== undefined) loop.frames.clock.countFrom(openedAtMs);
 }
 
+/** Such a failure says nothing against the saved cluster, so the page shows none and leaves it to the next page. */
+export function leavesRunStored(loop: RunLoop, error: unknown): error is Error {
+  return loop.state === 'opening' && (error instanceof ChunkLoadError || error instanceof TimeLimitError);
+}
+
 /** Resolves to false if the run cannot be restored, or is unwanted. The loop then has a new run that has not begun. */
 async function continueSavedRun(
   loop: RunLoop,
@@ -52,7 +58,7 @@ async function continueSavedRun(
     await ('recording' in restored ? replay(loop, jumps, saved, restored) : restartNodes(loop, saved, restored));
     return true;
   } catch (error) {
-    if (error instanceof ChunkLoadError || loop.isClosed) throw error;
+    if (error instanceof ChunkLoadError || loop.isClosed || leavesRunStored(loop, error)) throw error;
     const isWanted = !isUnwanted();
     const whereabouts = isWanted ? await keepUnrestored?.(saved) : undefined;
     await jumps.dispose();

@@ -6,7 +6,7 @@ import type { StoredItem } from '../browser/web-storage.ts';
 import { loadChunk } from '../load-chunk.ts';
 import type { RecordedAction } from '../run/action-log.ts';
 import { keyOf, RECORDING_KEY, RUN_KEY, type RunJournal, type RunStart } from '../run/journal.ts';
-import { MAX_SLOTS, slotsOfPage } from './node-database.ts';
+import { slotsOfPage } from './node-database.ts';
 
 /** The most actions that one write stores before the page can draw again. */
 const ACTIONS_PER_WRITE = 500;
@@ -14,12 +14,6 @@ const ACTIONS_PER_WRITE = 500;
 /** False for a visitor who has only opened links so far. */
 export function hasOwnCluster(): boolean {
   return slotsOfPage.has('slot') || webStorage.clock('slot-1').read() !== undefined;
-}
-
-/** The slots that have had a cluster, apart from this page's own. */
-export function listOtherSlots(): readonly string[] {
-  const slots = Array.from({ length: MAX_SLOTS }, (_, place) => `slot-${place + 1}`);
-  return slots.filter((slot) => slot !== slotsOfPage.get('slot') && webStorage.clock(slot).read() !== undefined);
 }
 
 /**

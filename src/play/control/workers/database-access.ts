@@ -1,5 +1,5 @@
 import type { OpenResult } from '../../node-worker/protocol.ts';
-import { DISK_LIMIT_MS } from '../browser/wait.ts';
+import { DISK_LIMIT_MS, SILENT_STORAGE, TimeLimitError } from '../browser/wait.ts';
 import type { Recovered } from '../../../core/driver/ports.ts';
 import { assertUnreachable, type NodeId } from '../../../core/raft/types.ts';
 import type { DiskChange } from '../../../core/sim/engine/action-plan.ts';
@@ -24,24 +24,9 @@ export function openDatabase(
 }
 
 /**
- * The virtual moment of the last write on the disk of a node that is down: -1 if there was none, undefined if the disk
- * cannot be read. The node reports the reason when it is started.
- */
-export async function readLastWrite(
-  node: NodeId,
-  cluster: string,
-  createWorker: (id: NodeId) => Worker,
-): Promise<number | undefined> {
-  const handle = new NodeWorkerHandle(node, createWorker(node));
-  // `hasBegun`, so that opening writes nothing into an empty database.
-  const result = await openDatabase(handle, cluster, node, true).catch(() => undefined);
-  handle.terminate();
-  return result?.type === 'opened' ? result.atUs : undefined;
-}
-
-/**
  * The contents of the disks of nodes that are down, without those that cannot be read. One worker reads them all, because starting
  * a worker takes longer than reading a usual disk. If it breaks, each missing disk gets its own, so that one cannot hide the others.
+ * Rejects with a TimeLimitError if a disk does not answer, because it may hold the latest write.
  */
 export async function readDatabases(
   nodes: readonly NodeId[],
@@ -53,12 +38,14 @@ export async function readDatabases(
   const handle = new NodeWorkerHandle(READER, createWorker(READER));
   await Promise.allSettled(
     nodes.map(async (id) => {
-      const options = { id, databaseName: databaseNames.node(cluster, id), cluster, hasBegun: true };
-      databases.set(id, await handle.ask((control) => control.read(options), DATABASE_LIMIT_MS));
+      const options = { id, databaseName: databaseNames.node(cluster, id), cluster, hasBegun: true, limitMs: Infinity };
+      databases.set(id, await handle.ask((control) => control.read(options), DISK_LIMIT_MS));
     }),
   );
-  const missing = handle.failure !== undefined && nodes.length > 1 ? nodes.filter((id) => !databases.has(id)) : [];
+  const { failure } = handle;
   handle.terminate();
+  if (failure instanceof TimeLimitError) throw new TimeLimitError(`${SILENT_STORAGE} The cluster stays stored.`);
+  const missing = failure !== undefined && nodes.length > 1 ? nodes.filter((id) => !databases.has(id)) : [];
   const retried = await Promise.all(missing.map((id) => readDatabases([id], cluster, createWorker)));
   return new Map([databases, ...retried].flatMap((some) => [...some]));
 }

@@ -1,4 +1,4 @@
-import { takeLock } from '../browser/locks.ts';
+import { RELEASE_WAIT_MS, takeLock } from '../browser/locks.ts';
 import { createRandomId } from '../browser/random-id.ts';
 import { releaseAndReload } from '../browser/page-hold.ts';
 import { lockNames, webStorage } from '../browser/stored-names.ts';
@@ -16,10 +16,8 @@ const claims = new Map<string, Promise<(() => void) | undefined>>();
 export function claimCluster(cluster: string): void {
   if (claims.has(cluster)) return;
   // Without locks no page stores or deletes databases.
-  claims.set(
-    cluster,
-    takeLock(lockNames.cluster(cluster), Infinity).catch(() => undefined),
-  );
+  const claim = takeLock(lockNames.cluster(cluster), Infinity).catch(() => undefined);
+  claims.set(cluster, claim);
 }
 
 /** Call it when the databases of that cluster are deleted. */
@@ -28,8 +26,6 @@ export function releaseCluster(cluster: string): void {
   claims.delete(cluster);
 }
 
-/** How long a reloaded page waits until its former self releases the slot, in real milliseconds. */
-const RELEASE_TIMEOUT_MS = 2_000;
 /** How long a page waits for another that reads the journal of a closed tab, in real milliseconds. */
 const READER_TIMEOUT_MS = 10_000;
 /** The most open pages of one origin that each keep a cluster. */
@@ -86,10 +82,10 @@ let isLinkJournalForeign = false;
  * Takes the slot for a run beside the cluster. Resolves to true if its journal is not the one that this tab wrote before its reload. That
  * is so in the copy of a tab, and if another tab has used the slot while this one was closed.
  */
-export function hasLostLinkJournal(): Promise<boolean> {
-  // The cluster reports a storage that fails or does not answer.
-  const limit = new Promise((resolve) => void setTimeout(resolve, 2 * RELEASE_TIMEOUT_MS));
-  return Promise.race([takeSlot('link').catch(() => undefined), limit]).then(() => isLinkJournalForeign);
+export async function hasLostLinkJournal(): Promise<boolean> {
+  // The cluster reports a storage that fails.
+  await takeSlot('link').catch(() => undefined);
+  return isLinkJournalForeign;
 }
 
 /** The tab and the slot keep the same random mark, until another tab uses the slot. */
@@ -106,7 +102,7 @@ async function findSlot(kind: SlotKind): Promise<string> {
   const lock = (slot: string, waitMs = 0): Promise<unknown> => takeLock(lockNames.slot(slot), waitMs, releaseAndReload);
   const take = async (slot: string, waitMs = 0): Promise<unknown> =>
     (await lock(slot, waitMs)) ?? asOnlyReader(slot, () => lock(slot));
-  if (own !== undefined && (await take(own, RELEASE_TIMEOUT_MS)) !== undefined) {
+  if (own !== undefined && (await take(own, RELEASE_WAIT_MS)) !== undefined) {
     if (kind === 'link') noteUse(own, true);
     return own;
   }

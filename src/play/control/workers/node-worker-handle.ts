@@ -122,8 +122,9 @@ export class NodeWorkerHandle {
     try {
       return await waitFor(Promise.race([ask(), failed]), { limitMs });
     } catch (error) {
-      if (error instanceof TimeLimitError)
+      if (error instanceof TimeLimitError) {
         throw this.#fail(`${this.id}'s worker has not answered for ${limitMs / 1_000} s.`, TimeLimitError);
+      }
       throw error instanceof Error ? error : new Error(errorMessage(error));
     } finally {
       this.#pending.delete(reject);

@@ -1,7 +1,9 @@
-import { promisifyRequest } from 'idb-keyval';
+import { createStore, promisifyRequest } from 'idb-keyval';
+import { hasDatabase } from '../browser/indexed-db-check.ts';
 import { takeLock } from '../browser/locks.ts';
 import { transact } from '../browser/transaction.ts';
 import { loadChunk } from '../load-chunk.ts';
+import { RUN_KEY } from '../run/journal.ts';
 import { deleteDatabase } from './node-database.ts';
 import { databaseNames, lockNames } from '../browser/stored-names.ts';
 
@@ -28,8 +30,8 @@ export async function deleteOrphans(): Promise<void> {
     if (cluster !== undefined) clusters.set(cluster, [...(clusters.get(cluster) ?? []), name]);
   }
   // An unreadable journal could name any of them. Reading it rejects, so that nothing is deleted.
-  for (const name of names.filter((journal) => journal.startsWith(databaseNames.journal(''))))
-    clusters.delete(await clusterOf(name));
+  const journals = names.filter((name) => name.startsWith(databaseNames.journal('')));
+  for (const name of journals) clusters.delete(await clusterOf(name));
   for (const [cluster, databases] of clusters) {
     const release = await takeLock(lockNames.cluster(cluster));
     if (release !== undefined) await Promise.all(databases.map(deleteDatabase)).finally(release);
@@ -43,19 +45,8 @@ export async function deleteOrphans(): Promise<void> {
 
 /** The cluster that the journal names, or an empty text. */
 async function clusterOf(journal: string): Promise<string> {
-  const opening = indexedDB.open(journal);
-  // If the journal has been deleted since it was listed, this must not create it.
-  opening.onupgradeneeded = () => opening.transaction?.abort();
-  const database = await promisifyRequest(opening);
-  try {
-    const head = await transact(
-      async (mode, work) => work(database.transaction('journal', mode).objectStore('journal')),
-      'readonly',
-      (records) => promisifyRequest<unknown>(records.get('run')),
-    );
-    const isNamed = typeof head === 'object' && head !== null && 'cluster' in head && typeof head.cluster === 'string';
-    return isNamed ? String(head.cluster) : '';
-  } finally {
-    database.close();
-  }
+  if (!(await hasDatabase(journal))) return '';
+  const store = createStore(journal, 'journal');
+  const head = await transact(store, 'readonly', (records) => promisifyRequest<unknown>(records.get(RUN_KEY)));
+  return typeof head === 'object' && head !== null && 'cluster' in head ? String(head.cluster) : '';
 }

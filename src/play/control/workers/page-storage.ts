@@ -1,12 +1,12 @@
 import { errorMessage } from '../../../core/base/errors.ts';
 import type { StorageDelay, StorageIsDelayed } from '../../node-worker/protocol.ts';
-import { SLOW_STORAGE_MS, TimeLimitError, waitFor } from '../browser/wait.ts';
+import { SLOW_STORAGE, SLOW_STORAGE_MS, TimeLimitError, waitFor } from '../browser/wait.ts';
 import { canUseIndexedDb } from '../browser/indexed-db-check.ts';
 import { holdWorker } from '../browser/page-hold.ts';
 import { describeRoom, describeStorageFailure, isQuotaError } from '../browser/storage-words.ts';
 import { ClusterError } from '../cluster-error.ts';
 import { ChunkLoadError, loadChunk } from '../load-chunk.ts';
-import { forgetWishForNewCluster, isNewClusterWished } from './new-cluster-wish.ts';
+import { webStorage } from '../browser/stored-names.ts';
 import { claimCluster, deleteDatabase, type SlotKind, takeSlot } from './node-database.ts';
 import type { SharedDisks } from './shared-disks.ts';
 
@@ -16,7 +16,7 @@ const UNSTORED = 'A reload loses this cluster, so save its run with Share and ex
 const SILENT = `The browser’s storage does not answer. ${UNSTORED}`;
 
 const delays: Readonly<Record<StorageDelay, string>> = {
-  slow: 'The browser’s storage is slow. The cluster continues as soon as it answers.',
+  slow: SLOW_STORAGE,
   blocked: 'Another tab has a node’s database open. The cluster continues as soon as you close that tab.',
 };
 
@@ -82,8 +82,8 @@ export class PageStorage {
   }
 
   async #decide(kind: SlotKind): Promise<string | undefined> {
-    const isAnew = isNewClusterWished(kind);
-    forgetWishForNewCluster();
+    const isAnew = webStorage.startsAnew.read() === kind;
+    webStorage.startsAnew.remove();
     const problem = isAnew ? await this.#startAnew(kind) : await findObstacle(kind);
     if (problem === undefined) return undefined;
     const chunk = await loadChunk(import('./shared-disks.ts'));

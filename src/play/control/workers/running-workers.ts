@@ -3,7 +3,7 @@ import { errorMessage } from '../../../core/base/errors.ts';
 import type { Envelope } from '../../../core/driver/ports.ts';
 import type { NodeId } from '../../../core/raft/types.ts';
 import type { Action } from '../../../core/run/action.ts';
-import { readLastWrite } from './database-access.ts';
+import { readDatabases } from './database-access.ts';
 import type { NodeWorkerHandle } from './node-worker-handle.ts';
 import { askWorkers } from './start-nodes.ts';
 
@@ -175,8 +175,9 @@ export class RunningWorkers {
     endUs: number,
   ): Promise<Report> {
     handle.stop();
-    // A disk that cannot be read counts as one without new writes. The node will hardly start from it again.
-    const lastWriteUs = (await readLastWrite(id, this.#cluster, this.#createWorker)) ?? -1;
+    // A disk that cannot be read in time counts as one without new writes. The node will hardly start from it again.
+    const disks = await readDatabases([id], this.#cluster, this.#createWorker).catch(() => undefined);
+    const lastWriteUs = disks?.get(id)?.atUs ?? -1;
     // Read after the disk, because by then a report that preceded the writes has arrived.
     const report = handle.lastReport;
     if (report === undefined) return endReport(emptyReport, { atUs: startUs, message });

@@ -3,13 +3,14 @@ import { areRaftTraces, detectStory, hasOwnReader, joinTraces } from '../../../p
 import { explainFiles } from './explain-files.ts';
 import type { DroppedFile } from '../../../inspect/report/evidence-job.ts';
 import type { Explained } from '../../../inspect/report/explain.ts';
-import { readPageToken, servedAddress } from '../../../play/control/remote/served-page.ts';
+import { servedAddress } from '../../../play/control/remote/served-page.ts';
 import { openPlace } from '../../state/places.ts';
 import { openFile } from '../../state/runs/files.ts';
 import type { PlaygroundActions, PlaygroundStore } from '../../state/store.ts';
 import { addDrop } from './drops.ts';
 import { isBlank, isExample, setDrops } from './pastes.ts';
 import { noPastes, reportStore, startReading } from './report-store.ts';
+import { webStorage } from '../../../play/control/browser/stored-names.ts';
 
 /** Draws the chosen Raft group on the stage. The title names it if there are several. */
 export async function drawGroup(
@@ -34,7 +35,7 @@ interface FollowedReport {
 
 /** Shows each report of the `whitewater open --follow` that serves this page. Rejects with a {@link ClusterError} when that ends. */
 export async function followReports(store: PlaygroundStore, actions: PlaygroundActions): Promise<void> {
-  const token = readPageToken(servedAddress()) ?? '';
+  const token = webStorage.token(servedAddress()).read() ?? '';
   for (let version = 0; ;) {
     const response = await fetch(`report?after=${version}`, { headers: { authorization: `Bearer ${token}` } }).catch(
       () => {

@@ -4,8 +4,11 @@ import { loadChunk } from '../../../play/control/load-chunk.ts';
 import { digestActions } from '../../../play/control/run/run-digest.ts';
 import type { RunList } from '../../../play/control/run/run-list.ts';
 import { hasOwnActions } from '../../../play/control/run/run-name.ts';
-import { listOtherSlots } from '../../../play/control/workers/browser-journal.ts';
-import { webStorage } from '../../../play/control/browser/stored-names.ts';
+import { MAX_SLOTS, slotsOfPage } from '../../../play/control/workers/node-database.ts';
+import { databaseNames, webStorage } from '../../../play/control/browser/stored-names.ts';
+import { canUseIndexedDb, hasDatabase } from '../../../play/control/browser/indexed-db-check.ts';
+import { describeStorageFailure, isQuotaError } from '../../../play/control/browser/storage-words.ts';
+import { waitFor } from '../../../play/control/browser/wait.ts';
 
 /** The saved run that a cluster continues. */
 export interface SavedRunRef {
@@ -40,7 +43,7 @@ function stateInVersion2({ seed, actions }: Run): string {
 
 /** Saves the run of each closed tab, if a person did something in it. The next tab with its slot still restores its cluster. */
 export async function saveClosedTabs(list: RunList): Promise<void> {
-  for (const slot of listOtherSlots()) {
+  for await (const slot of listOtherSlots()) {
     const { readFreeSlot } = await loadChunk(import('../../../play/control/workers/abandoned-run.ts'));
     await readFreeSlot(slot, async (run) => {
       if (!hasOwnActions(run)) return;
@@ -51,4 +54,26 @@ export async function saveClosedTabs(list: RunList): Promise<void> {
       saved.noteSaved(run);
     });
   }
+}
+
+/**
+ * The slots that have had a cluster, apart from this page's own. A crash of the browser can lose a slot's clock, because Chromium writes
+ * localStorage late. So this also looks for journals, up to the first slot without one: pages take the slots in order.
+ */
+async function* listOtherSlots(): AsyncGenerator<string> {
+  let mayHaveJournal = true;
+  for (let number = 1; number <= MAX_SLOTS; number += 1) {
+    const slot = `slot-${number}`;
+    if (slot === slotsOfPage.get('slot')) continue;
+    if (webStorage.clock(slot).read() !== undefined || (mayHaveJournal &&= await hasJournal(slot))) yield slot;
+  }
+}
+
+function hasJournal(slot: string): Promise<boolean> {
+  const look = async (): Promise<boolean> => (await canUseIndexedDb()) && hasDatabase(databaseNames.journal(slot));
+  return waitFor(look()).catch((error: unknown) => {
+    // A full storage refuses to open a database that does not exist.
+    if (isQuotaError(error)) return false;
+    throw new Error(describeStorageFailure(error));
+  });
 }

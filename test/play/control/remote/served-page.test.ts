@@ -1,6 +1,7 @@
 // @vitest-environment happy-dom
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { readPageToken, savePageToken, takeTokenFromAddress } from '../../../../src/play/control/remote/served-page.ts';
+import { takeTokenFromAddress } from '../../../../src/play/control/remote/served-page.ts';
+import { webStorage } from '../../../../src/play/control/browser/stored-names.ts';
 
 const OWN_ADDRESS = location.origin.replace(/^http/, 'ws');
 afterEach(() => {
@@ -17,7 +18,7 @@ describe('The token in the address of a page', () => {
   ])('moves from %s into the storage of the tab', (address, token, rest) => {
     history.replaceState({ kept: true }, '', address);
     expect(takeTokenFromAddress()).toBe(true);
-    expect(readPageToken(OWN_ADDRESS)).toBe(token);
+    expect(webStorage.token(OWN_ADDRESS).read()).toBe(token);
     expect(location.pathname + location.search + location.hash).toBe(rest);
     expect(history.state).toEqual({ kept: true });
   });
@@ -28,17 +29,17 @@ describe('The token in the address of a page', () => {
     });
     history.replaceState(undefined, '', '/#token=secret');
     expect(takeTokenFromAddress()).toBe(true);
-    expect(readPageToken(OWN_ADDRESS)).toBe('secret');
+    expect(webStorage.token(OWN_ADDRESS).read()).toBe('secret');
     storage.mockRestore();
     // A token that can be stored replaces it.
-    savePageToken(OWN_ADDRESS, 'stored');
-    expect(readPageToken(OWN_ADDRESS)).toBe('stored');
+    webStorage.token(OWN_ADDRESS).write('stored');
+    expect(webStorage.token(OWN_ADDRESS).read()).toBe('stored');
   });
 
   it.each(['/', '/#run=token', '/#token=', '/#run=abc'])('is missing in %s, which stays as it is', (address) => {
     history.replaceState(undefined, '', address);
     expect(takeTokenFromAddress()).toBe(false);
-    expect(readPageToken(OWN_ADDRESS)).toBeUndefined();
+    expect(webStorage.token(OWN_ADDRESS).read()).toBeUndefined();
     expect(location.pathname + location.hash).toBe(address);
   });
 });

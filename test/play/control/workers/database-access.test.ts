@@ -1,9 +1,10 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { defaultRunConfig } from '../../../../src/core/run/run.ts';
 import { Simulator } from '../../../../src/core/sim/simulator.ts';
 import { readDatabases } from '../../../../src/play/control/workers/database-access.ts';
 import { ThreadWorker } from '../../../support/thread-worker.ts';
 import { databaseNames } from '../../../../src/play/control/browser/stored-names.ts';
+import { DISK_LIMIT_MS, TimeLimitError } from '../../../../src/play/control/browser/wait.ts';
 
 /** Reads three disks, of which that of n2 is damaged. `breaks` says whether the worker with that number breaks. */
 async function read(breaks = (_number: number) => false) {
@@ -38,4 +39,16 @@ it('still reads the healthy disks if that worker breaks', async () => {
 it('gives up if every worker breaks', async () => {
   const { contents, workers } = await read(() => true);
   expect([contents.size, workers]).toEqual([0, 4]);
+});
+
+it('a read that never ends fails after one limit, and does not count as an unreadable disk', async () => {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const silent = { addEventListener: vi.fn(), removeEventListener: vi.fn(), postMessage: vi.fn(), terminate: vi.fn() };
+  const createWorker = vi.fn(() => silent as unknown as Worker);
+  let outcome: unknown;
+  void readDatabases(['n1', 'n2'], 'one', createWorker).catch((error: unknown) => (outcome = error));
+  await vi.advanceTimersByTimeAsync(DISK_LIMIT_MS);
+  expect(outcome).toBeInstanceOf(TimeLimitError);
+  expect(createWorker).toHaveBeenCalledOnce();
 });

@@ -1,7 +1,7 @@
 import { createStore } from 'idb-keyval';
 import * as v from 'valibot';
-import { takeLock } from '../../browser/locks.ts';
-import { transact } from '../../browser/transaction.ts';
+import { RELEASE_WAIT_MS, takeLock } from '../../browser/locks.ts';
+import { keysWith, readRecords, transact } from '../../browser/transaction.ts';
 import { databaseNames, lockNames, webStorage } from '../../browser/stored-names.ts';
 import { deleteExpired } from './expiry.ts';
 import { type StoredHead, storedHeadSchema } from './recording-format.ts';
@@ -9,12 +9,7 @@ import { listHostedCiphers, listOtherCiphers } from './recording-keys.ts';
 import type { PartChanges, RecordingStore } from './recording-store.ts';
 import { storeTail } from './tail.ts';
 
-/** The page before a reload can still have its lock for a moment, milliseconds. */
-const RELEASE_WAIT_MS = 2_000;
-
 const bytesSchema = v.instance(Uint8Array);
-
-const startingWith = (prefix: string): IDBKeyRange => IDBKeyRange.bound(prefix, `${prefix}\uFFFF`);
 
 /** The recordings in IndexedDB, under the keys `head/ID` and `part/ID/NUMBER`. */
 class IndexedDbStore implements RecordingStore {
@@ -59,28 +54,15 @@ class IndexedDbStore implements RecordingStore {
   }
 
   async readHeads(): Promise<ReadonlyMap<string, StoredHead>> {
-    const records = await this.#read('head/');
+    const records = await readRecords(this.#store, 'head/');
     return new Map(records.flatMap(([id, head]) => (v.is(storedHeadSchema, head) ? [[id, head] as const] : [])));
   }
 
   async readParts(id: string): Promise<ReadonlyMap<number, Uint8Array>> {
-    const records = await this.#read(`part/${id}/`);
+    const records = await readRecords(this.#store, `part/${id}/`);
     // No cipher opens an empty part, so a record of another type counts as damaged.
     return new Map(
       records.map(([number, part]) => [Number(number), v.is(bytesSchema, part) ? part : new Uint8Array()]),
-    );
-  }
-
-  /** Resolves to the records whose keys have that prefix, each with the rest of its key. */
-  async #read(prefix: string): Promise<readonly (readonly [string, unknown])[]> {
-    const range = startingWith(prefix);
-    const [keys, values] = await transact(
-      this.#store,
-      'readonly',
-      (all) => [all.getAllKeys(range), all.getAll(range)] as const,
-    );
-    return keys.result.flatMap((key, place) =>
-      typeof key === 'string' ? [[key.slice(prefix.length), values.result[place]] as const] : [],
     );
   }
 
@@ -101,7 +83,7 @@ class IndexedDbStore implements RecordingStore {
   delete(id: string): Promise<void> {
     return transact(this.#store, 'readwrite', (all) => {
       all.delete(`head/${id}`);
-      all.delete(startingWith(`part/${id}/`));
+      all.delete(keysWith(`part/${id}/`));
     });
   }
 
