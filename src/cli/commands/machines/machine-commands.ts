@@ -30,7 +30,8 @@ Your own page is also served at 127.0.0.1, so that Runs keeps your lessons when 
 A cluster keeps the --election-timeout and --no-check-quorum of its first start, on all machines and tabs. To change them, add --new.
 
 Output with --json, one line per event:
-  {"type":"hosting","invitation":"…","page":"…","localPage":"…","nodes":[…],"folder":"…"}    page: the host's own; localPage: the same at 127.0.0.1
+  {"type":"hosting","invitation":"…","page":"…","localPage":"…",
+   "nodes":[…],"folder":"…"}    page: the host's own; localPage: the same at 127.0.0.1
   {"type":"joined","node":"n2","name":"…","role":"voter"}
   {"type":"moved","address":"…","page":"…","nodes":[…]}    hosting follows again
   {"error":"…"}
