@@ -25,13 +25,13 @@ The cluster is for experiments. Anyone with the invitation can write to, join an
 
 ${ports} The next start continues the same cluster, with the same secret. To get a new one, add --new, or choose Start over on your page.
 
-Your own page is also served at 127.0.0.1, so that Runs keeps your lessons when this machine gets a new address. The first start chooses that port, 200 above --port, and later starts keep it.
+Your own page is also served at 127.0.0.1 (localPage), so that Runs keeps your lessons when this machine gets a new address. The first start chooses that port, 200 above --port, and later starts keep it.
 
 A cluster keeps the --election-timeout and --no-check-quorum of its first start, on all machines and tabs. To change them, add --new.
 
 Output with --json, one line per event:
   {"type":"hosting","invitation":"…","page":"…","localPage":"…",
-   "nodes":[…],"folder":"…"}    page: the host's own; localPage: the same at 127.0.0.1
+   "nodes":[…],"folder":"…"}    page, localPage: the host's own
   {"type":"joined","node":"n2","name":"…","role":"voter"}
   {"type":"moved","address":"…","page":"…","nodes":[…]}    hosting follows again
   {"error":"…"}
