@@ -20,6 +20,13 @@ const unreached = `whitewater.events().then((events) => events.flatMap(({ event:
 const submitted = `whitewater.events().then((events) =>
   events.flatMap(({ event }) => (event.type === 'request-submitted' ? event.requestId : [])))`;
 
+const outcomes = `globalThis.whitewater?.events().then((events) =>
+  events.flatMap(({ event }) => (event.type === 'request-ended' ? event.requestId + ' ' + event.outcome.type : [])))`;
+
+/** The losses of contact that are not told as the page's absence. */
+const losses = `whitewater.events().then((events) =>
+  events.flatMap(({ event }) => (event.action?.type === 'crash' && !event.isPageAway ? event.action.reason : [])))`;
+
 const lastStoredMs = `new Promise((resolve) => {
   indexedDB.open('whitewater/recordings').onsuccess = ({ target: { result: database } }) => {
     const reading = database.transaction('recordings').objectStore('recordings').getAll(IDBKeyRange.bound('head/', 'head0'));
@@ -100,9 +107,6 @@ describeInEngines((open) => {
     await tab.poll(statuses).toBe('up,up,down');
     for (const count of [1, 2, 3]) {
       await tab.poll(`whitewater.set('x', '${count}').then(({ type }) => type)`).toBe('committed');
-      const writtenMs = await tab.evaluate('Date.now()');
-      // A write to the storage holds all events that are two seconds older.
-      await tab.poll(lastStoredMs).toBeGreaterThan(Number(writtenMs) + 2_000);
       await tab.reload();
       await tab.poll(statuses).toBe('up,up,down');
     }
@@ -124,6 +128,26 @@ describeInEngines((open) => {
       ...[1, 2, 3].map((count) => `set x to ${count}`),
     ];
     expect(phrases.filter((phrase) => !report.includes(phrase))).toEqual([]);
+    await tab.expectNoErrors();
+  });
+
+  it('a request keeps its outcome if the page is left as soon as it has it, by a reload or for another page', async () => {
+    const room = await host();
+    const tab = await open(room.invitation);
+    await tab.pressButton('Only watch');
+    await tab.poll(statuses).toBe('up');
+    const expected: string[] = [];
+    for (const exit of ['reload', 'reload', 'back', 'reload']) {
+      const leave = exit === 'reload' ? 'location.reload()' : `location.assign('manual/')`;
+      await tab.evaluate('globalThis.isOld = true');
+      await tab.leave(`whitewater.set('x', '1').then(() => ${leave});`, '!globalThis.isOld');
+      if (exit === 'back') await goBack(tab);
+      expected.push(`r${expected.length + 1} committed`);
+      await tab.poll(outcomes).toEqual(expected);
+      await tab.poll(statuses).toBe('up');
+    }
+    expect(await tab.evaluate(losses)).toEqual([]);
+    await tab.poll('Object.keys(sessionStorage).join()').not.toContain('tail');
     await tab.expectNoErrors();
   });
 

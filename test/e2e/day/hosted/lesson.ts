@@ -19,7 +19,7 @@ import { Classroom } from './classroom.ts';
 import { compareNodes, comparePage, type Truth } from './differences.ts';
 import { lookAtPage } from './drawn-state.ts';
 import { LessonClient } from './lesson-client.ts';
-import { closeInvitations, killAndRevive, reopen, showCluster, write } from './page-steps.ts';
+import { closeInvitations, killAndRevive, reopen, showCluster, write, writeAndReload } from './page-steps.ts';
 import { checkReport } from './review.ts';
 import { drawRoomSteps, type RoomStep } from './room-steps.ts';
 import {
@@ -104,9 +104,11 @@ export class Lesson implements Site {
     const machine = pick(random, running);
     // Work at an earlier address of the host would be in no Runs that the person can open.
     const canAct = tab.sight.type === 'real' && !tab.isOutdated && tab.origin === new URL(this.address).origin;
+    const key = `x${work.nextValue}`;
+    const isReloaded = this.isServed && work.nextValue % 3 === 0;
     return [
       [12, this.findClosingStep()],
-      [22, canAct && machine && write(`x${work.nextValue}=1`)],
+      [22, canAct && machine && (isReloaded ? writeAndReload(key) : write(`${key}=1`))],
       [3, canAct && machine && this.#killAndRevive(machine)],
     ];
   }
@@ -138,7 +140,7 @@ export class Lesson implements Site {
     this.#hasChanged = false;
   }
 
-  /** The tab in front records, while it writes, and a second page writes and kills a node. */
+  /** The tab in front records, while it writes and reloads, and a second page writes and kills a node. */
   async review(person: Person): Promise<void> {
     const [room, client] = [this.#room, this.#client];
     if (!person.isServed) await reopen(person);
@@ -154,6 +156,7 @@ export class Lesson implements Site {
     await write('second=1').perform(person);
     await this.#killAndRevive(machine).perform(person);
     await person.bringToFront(tab);
+    await writeAndReload('reloaded').perform(person);
     client.stop();
     await write('first=1').perform(person);
     await eventually('the last write is answered', () =>

@@ -1,5 +1,6 @@
 // What a person does in the page of the real cluster, and what happens to its device.
 import type { Locator, Page } from 'playwright-core';
+import { expect } from 'vitest';
 import type { NodeId } from '../../../../src/core/raft/types.ts';
 import { eventually } from '../../../support/eventually.ts';
 import { runCommand } from '../../support/playground.ts';
@@ -18,6 +19,40 @@ export function closeInvitations(page: Page): Promise<void> {
 
 export function write(line: string): Step {
   return { name: `type ${line}`, kind: 'acts', perform: (person) => typeAndList(person, line, line) };
+}
+
+/** The page reloads in the task in which it gets the outcome, so it has no time to store it. */
+export function writeAndReload(key: string): Step {
+  const perform = async (person: Person): Promise<void> => {
+    const { tab, work } = person;
+    const { page } = tab;
+    await work.leave(tab, false);
+    await Promise.all([
+      page.waitForEvent('load'),
+      page.evaluate((name) => {
+        void whitewater.set(name, '1').then(({ type }) => {
+          sessionStorage.setItem('test/outcome', type);
+          location.reload();
+        });
+      }, key),
+    ]);
+    await person.arrive();
+    await showCluster(person);
+    const outcomes = await page.evaluate(async (name) => {
+      const events = (await whitewater.events()).map(({ event }) => event);
+      const ids = events.flatMap((one) =>
+        one.type === 'request-submitted' && one.operation.key === name ? one.requestId : [],
+      );
+      return events.flatMap((one) =>
+        one.type === 'request-ended' && ids.includes(one.requestId) ? one.outcome.type : [],
+      );
+    }, key);
+    const told = await page.evaluate(() => sessionStorage.getItem('test/outcome'));
+    expect(outcomes, `The outcomes of ${key}=1 after the reload`).toEqual([told]);
+    work.add(tab, [`${key}=1`]);
+    tab.recorded.push(`${key}=1`);
+  };
+  return { name: `write ${key}=1, and reload at its outcome`, kind: 'opens', perform };
 }
 
 export function killAndRevive(node: NodeId): Step {
