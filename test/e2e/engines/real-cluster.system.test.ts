@@ -23,9 +23,7 @@ const submitted = `whitewater.events().then((events) =>
 const outcomes = `globalThis.whitewater?.events().then((events) =>
   events.flatMap(({ event }) => (event.type === 'request-ended' ? event.requestId + ' ' + event.outcome.type : [])))`;
 
-/** The losses of contact that are not told as the page's absence. */
-const losses = `whitewater.events().then((events) =>
-  events.flatMap(({ event }) => (event.action?.type === 'crash' && !event.isPageAway ? event.action.reason : [])))`;
+const absenceCount = `whitewater.events().then((events) => events.filter(({ event }) => event.isPageAway).length)`;
 
 const lastStoredMs = `new Promise((resolve) => {
   indexedDB.open('whitewater/recordings').onsuccess = ({ target: { result: database } }) => {
@@ -146,7 +144,7 @@ describeInEngines((open) => {
       await tab.poll(outcomes).toEqual(expected);
       await tab.poll(statuses).toBe('up');
     }
-    expect(await tab.evaluate(losses)).toEqual([]);
+    expect(await tab.evaluate(absenceCount)).toBe(4);
     await tab.poll('Object.keys(sessionStorage).join()').not.toContain('tail');
     await tab.expectNoErrors();
   });

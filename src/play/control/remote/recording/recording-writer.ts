@@ -116,7 +116,7 @@ export class RecordingWriter {
         const layout = new PartLayout({ ...unstored, head: { ...head, attachments: head.attachments + 1 } });
         this.#retryClaim = undefined;
         this.#open = { claimed, ports, layout, stored: base, pending: undefined, release };
-        this.#stopListening = store.onLeave(() => this.#keepTail());
+        this.#stopListening = store.onLeave(() => this.#keepTail(true));
       });
     this.#retryClaim();
   }
@@ -126,7 +126,7 @@ export class RecordingWriter {
     await this.#finishWork();
     this.#write(Infinity);
     await this.#finishWork();
-    if (this.#isFull) this.#keepTail();
+    if (this.#isFull) this.#keepTail(false);
     const open = this.#open;
     open?.release?.();
     if (open !== undefined) open.release = undefined;
@@ -183,13 +183,13 @@ export class RecordingWriter {
     });
   }
 
-  #take({ layout }: OpenRecording, untilUs: number): void {
+  #take({ layout }: OpenRecording, untilUs: number, isLeft = false): void {
     const events = (this.#merge?.take(untilUs) ?? []).filter(({ actor, event }) => {
       if (event.type === 'state-report' || event.type === 'started') this.#unreported.delete(actor);
       // A reader counts the missed writes at the first applied entry after them, and needs the report's log for that.
       return event.type !== 'applied' || !this.#unreported.has(actor);
     });
-    layout.append(this.#contacts.annotate(events));
+    layout.append(this.#contacts.annotate(isLeft ? withoutLastLosses(events) : events));
   }
 
   async #store(open: OpenRecording): Promise<void> {
@@ -229,10 +229,10 @@ export class RecordingWriter {
   }
 
   /** It does not wait, because the page can end at once. */
-  #keepTail(): void {
+  #keepTail(isLeft: boolean): void {
     const open = this.#open;
     if (open?.release === undefined) return;
-    this.#take(open, Infinity);
+    this.#take(open, Infinity, isLeft);
     const { claimed, layout, stored, pending } = open;
     if (layout.head.nextIndex === stored.head.nextIndex) return;
     claimed.store.ownId = claimed.id;
@@ -266,6 +266,15 @@ export class RecordingWriter {
     this.#open = undefined;
     this.#merge = undefined;
   }
+}
+
+/**
+ * A browser can close the sockets of a page just before it leaves that page, which is no fault of the nodes. So a loss of contact that
+ * nothing follows is left out. The next page marks that node as out of sight during its absence.
+ */
+function withoutLastLosses(events: readonly TimelineEvent[]): readonly TimelineEvent[] {
+  const last = new Map(events.filter(({ event }) => event.type === 'action').map((timed) => [targetOf(timed), timed]));
+  return events.filter((timed) => !isLossOfContact(timed) || last.get(targetOf(timed)) !== timed);
 }
 
 function describeHead({ layout: { head }, stored, ports }: OpenRecording): RecordingHead {

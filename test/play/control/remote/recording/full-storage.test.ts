@@ -84,6 +84,8 @@ it.each([1_000, 0])(
       expect(page.notices.map(({ message }) => message)).toEqual([HAS_HOLE]);
       expect(page.timeline.outline.absences[0]?.fromUs).toBeGreaterThan(8_000_000);
       expect(report).toMatch(/For [78]\.\d+ s, the page heard too few nodes/);
+      expect(report).not.toMatch(/page was away[^.]* [2-9]\.\d+ s/);
+      expect(page.timeline.slice().filter(({ event, isLate }) => isLate && 'isPageAway' in event)).toEqual([]);
       expect(report).toContain('2 writes were committed.');
       expect(report).toMatch(/^## \d+\. .*n\d.* is killed/m);
       expect(page.timeline.view.leadership.state).toBe('leader');

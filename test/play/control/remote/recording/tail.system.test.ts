@@ -54,7 +54,7 @@ async function openPage(store: MemoryPage) {
   };
   const events = continued?.restored.timeline.slice() ?? [];
   const ids = events.flatMap(({ event }) => (event.type === 'request-submitted' ? event.requestId : []));
-  return { store, ports, add, ids, hasHole: continued?.restored.hasHole === true };
+  return { store, writer, events, ports, add, ids, hasHole: continued?.restored.hasHole === true };
 }
 
 const seeds = listSeeds(100);
@@ -109,6 +109,18 @@ it.each(seeds)('a reload keeps each event once, and only a blind spot hides thos
     check(await openPage(copy));
     copy.close();
   }
+});
+
+it('a loss of contact just before the page is left is kept only if the node has returned', async () => {
+  const browser = new MemoryRecordings();
+  const { store, writer } = await openPage(browser.openPage());
+  const lose = (node: string) => ({ type: 'crash', node, reason: 'closed', isUnreachable: true }) as const;
+  const actions = [lose('n1'), lose('n2'), { type: 'revive', node: 'n1' } as const];
+  for (const action of actions)
+    writer.add('cluster', [{ atUs: 1, actor: 'cluster', event: { type: 'action', action } }]);
+  store.leave();
+  const { events } = await openPage(browser.openPage(store));
+  expect(events.map(({ event }) => event.type === 'action' && event.action)).toEqual([actions[0], actions[2]]);
 });
 
 it('a tab keeps at most 1 MB, encrypted, and of too many requests of the person the latest', async () => {
