@@ -1,3 +1,4 @@
+import { linkBase } from '../../state/link-base.ts';
 import * as v from 'valibot';
 import { type ExperimentName, isExperimentName, settingsOf, withRegions } from '../../../lab/experiments.ts';
 import type { LabSettings } from '../../../lab/lab-case.ts';
@@ -87,7 +88,7 @@ export function labAddress(experiment: LabAddress): string {
 
 /** The address for other people. It has no other field of this page's address, such as that of an attached cluster. */
 export function labLink(experiment: LabAddress): string {
-  return `${location.origin}${location.pathname}?${new URLSearchParams(fieldsOf(experiment)).toString()}#/lab`;
+  return `${linkBase()}?${new URLSearchParams(fieldsOf(experiment)).toString()}#/lab`;
 }
 
 function fieldsOf({ name, settings }: LabAddress): Readonly<Record<string, string>> {

@@ -1,6 +1,7 @@
 import { encodeLink, MAX_LINK_LENGTH, type Shown } from '../../../play/control/run/run-link.ts';
 import type { Run } from '../../../core/run/run.ts';
 import { htmlOfFrame, parseFrameParts } from '../embed-parts.ts';
+import { linkBase } from '../link-base.ts';
 import { chapterInAddress, logsInAddress, placeInAddress } from '../places.ts';
 import type { Playground, PlaygroundActions, PlaygroundStore, ShownChallenge } from '../store.ts';
 import { drawnViewOf } from '../stage-view.ts';
@@ -23,7 +24,7 @@ export function describeChallengeLink({ hasSolution = false }: ShownChallenge): 
 
 /** `link` is the part after the `#`. */
 export function addressOfLink(link: string): string {
-  return `${location.origin}${location.pathname}#${link}`;
+  return `${linkBase()}#${link}`;
 }
 
 /** A sentence with a space before it if chat tools can refuse the address, otherwise nothing. */
