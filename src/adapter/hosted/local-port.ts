@@ -38,10 +38,16 @@ export async function openLocalPort(server: MachineServer, data: string): Promis
   throw new MachineStartError('invalid', `${problem} Free one, or write another port into ${path}.`);
 }
 
-/** `whitewater cluster` and the client commands expect nodes at their default ports, so those are left out. */
-function listCandidates(first: number): readonly number[] {
+/** Browsers load no page from these ports: see "port blocking" in the Fetch standard. */
+const blockedPorts: ReadonlySet<number> = new Set([
+  1719, 1720, 1723, 2049, 3659, 4045, 4190, 5060, 5061, 6000, 6566, 6665, 6666, 6667, 6668, 6669, 6679, 6697, 10_080,
+]);
+
+/** `whitewater cluster` and the client commands expect nodes at their default ports, so those are left out too. */
+export function listCandidates(first: number): readonly number[] {
   return Array.from({ length: MAX_PORT_TRIES }, (_, at) => first + at)
     .map((port) => (port > MAX_PORT ? port - 2 * LOCAL_PORT_OFFSET : port))
+    .filter((port) => !blockedPorts.has(port))
     .filter((port) => port < DEFAULT_PORT || port >= DEFAULT_PORT + MAX_LOCAL_NODES);
 }
 

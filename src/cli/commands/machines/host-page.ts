@@ -38,7 +38,7 @@ export function describeHostPage(flags: HostPageFlags, hostPage: HostPage): stri
     `  ${localPage}`,
     'Or at the address of the invitation, where Runs is a separate list:',
     `  ${page}`,
-    wayBack,
+    address === hostPage.local.address ? wayBack : `The second one opens now. ${wayBack}`,
   ].join('\n');
 }
 
