@@ -44,6 +44,7 @@ import {
   storeViewsOf,
   type TabView,
 } from './state/tab-view.ts';
+import { noteInvitation } from './state/link-base.ts';
 import { hasLostLinkJournal, takeIsBesideOtherTab } from '../play/control/workers/node-database.ts';
 import { SLOW_STORAGE, waitFor } from '../play/control/browser/wait.ts';
 
@@ -204,7 +205,8 @@ async function startHosted(): Promise<void> {
     addEventListener('hashchange', () => location.reload());
     return;
   }
-  start(real, { real });
+  const { store } = start(real, { real });
+  store.subscribe(({ clock }) => noteInvitation(clock.real?.hosted?.invitation));
   await preloadParts();
 }
 
@@ -228,12 +230,7 @@ async function startReplayed(open: (startWith: StartPage<WiredPlayground>) => Pr
   }
 }
 
-/** A page can wait 12 s for the locks of other pages, also with a fast storage. */
-const SLOT_LIMIT_MS = 20_000;
-const NO_SLOT =
-  'The browser’s storage has not answered in time. If you changed this tab’s run, look for it under Runs.';
-
-/** Restores the run from the tab's journal. If another tab has that, or may have, only the saved runs have the person's changes. */
+/** Restores the run from the tab's journal. If another tab has that, only the saved runs have the person's changes. */
 async function startRestored(view: RunView): Promise<void> {
   const onSlow = (): void =>
     reactRoot.render(
@@ -241,12 +238,11 @@ async function startRestored(view: RunView): Promise<void> {
         {SLOW_STORAGE}
       </p>,
     );
-  const isLost =
-    view !== NEW_CLUSTER_VIEW &&
-    (await waitFor(hasLostLinkJournal(), { limitMs: SLOT_LIMIT_MS, onSlow }).catch(() => 'unknown'));
-  if (isLost === false) return void start(createWorkerCluster('last'), { view });
+  // Either guess could replace the journal, so the page waits for the answer.
+  if (view === NEW_CLUSTER_VIEW || !(await waitFor(hasLostLinkJournal(), { limitMs: Infinity, onSlow }))) {
+    return void start(createWorkerCluster('last'), { view });
+  }
   const playground = start(createWorkerCluster());
-  if (isLost === 'unknown') playground.actions.notify('problem', NO_SLOT);
   const { savedId } = view;
   if (savedId === undefined || NAMES_RUN.test(location.hash)) return;
   const reopen = async (): Promise<void> =>

@@ -47,6 +47,10 @@ export async function deleteOrphans(): Promise<void> {
 async function clusterOf(journal: string): Promise<string> {
   if (!(await hasDatabase(journal))) return '';
   const store = createStore(journal, 'journal');
-  const head = await transact(store, 'readonly', (records) => promisifyRequest<unknown>(records.get(RUN_KEY)));
+  const head = await transact(store, 'readonly', (records) => {
+    // That takes effect after this transaction. An open connection would block the deletion of the journal.
+    records.transaction.db.close();
+    return promisifyRequest<unknown>(records.get(RUN_KEY));
+  });
   return typeof head === 'object' && head !== null && 'cluster' in head ? String(head.cluster) : '';
 }
