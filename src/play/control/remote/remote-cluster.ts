@@ -137,7 +137,11 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
       openSocket,
       isBrowser,
       nowUs,
-      past: continued && { originUs: continued.originUs, view: continued.restored.timeline.view },
+      // The page was there until the recording's last event, also if that event is lost.
+      past: continued && {
+        originUs: continued.originUs,
+        view: { ...continued.restored.timeline.view, atUs: continued.claimed.head.untilUs },
+      },
       onEvents: (stream, events) => feed.add(stream, events),
       onReply: (from, { messageId, requestId, outcome, answeredBy }) => {
         const { clerk, load } = this.#attached;
