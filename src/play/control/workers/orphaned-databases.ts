@@ -38,8 +38,8 @@ export async function deleteOrphans(): Promise<void> {
   }
   // A page that attaches to a real cluster does this too, but may never do so again.
   if (names.includes(databaseNames.recordings)) {
-    const { deleteExpiredRecordings } = await loadChunk(import('../remote/recording/indexed-db-store.ts'));
-    await deleteExpiredRecordings();
+    const { maintainRecordings } = await loadChunk(import('../remote/recording/indexed-db-store.ts'));
+    await maintainRecordings();
   }
 }
 

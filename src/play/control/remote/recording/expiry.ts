@@ -1,7 +1,8 @@
-import type { StoredHead } from './recording-format.ts';
-import { dropUnusedKeys } from './recording-keys.ts';
+import { readKeptKeys, writeKeptKeys } from './page-secrets.ts';
+import { RecordingCipher, type StoredHead } from './recording-format.ts';
 import type { RecordingStore } from './recording-store.ts';
 import { isKept } from './stored-recording.ts';
+import { readTails } from './tail.ts';
 
 const KEPT_MS = 30 * 24 * 3_600_000;
 
@@ -27,4 +28,16 @@ export async function deleteExpired(store: RecordingStore): Promise<void> {
     }
   }
   await dropUnusedKeys(store);
+}
+
+/** Deletes the kept keys that open neither a recording nor a tail of this tab. */
+export async function dropUnusedKeys(store: RecordingStore): Promise<void> {
+  // The keys come first, because another page can keep a further one meanwhile.
+  const keys = readKeptKeys();
+  if (keys.length === 0) return;
+  // A tail can be stored or kept while the heads are read.
+  const listTailHeads = (): readonly StoredHead[] => readTails(store).map(({ head }) => head);
+  const heads = [...listTailHeads(), ...(await store.readHeads()).values(), ...listTailHeads()];
+  const unused = keys.filter((key) => !heads.some((head) => new RecordingCipher(key).fits(head)));
+  if (unused.length > 0) writeKeptKeys(readKeptKeys().filter((key) => !unused.includes(key)));
 }

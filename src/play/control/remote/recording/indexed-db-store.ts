@@ -5,9 +5,11 @@ import { keysWith, readRecords, transact } from '../../browser/transaction.ts';
 import { databaseNames, lockNames, webStorage } from '../../browser/stored-names.ts';
 import { deleteExpired } from './expiry.ts';
 import { type StoredHead, storedHeadSchema } from './recording-format.ts';
-import { listHostedCiphers, listOtherCiphers } from './recording-keys.ts';
 import type { PartChanges, RecordingStore } from './recording-store.ts';
-import { storeTail } from './tail.ts';
+import { storeTails } from './tail.ts';
+
+/** No event says that a navigation was cancelled, so the page counts as leaving for this long. */
+const LEAVING_MS = 5_000;
 
 const bytesSchema = v.instance(Uint8Array);
 
@@ -20,6 +22,11 @@ class IndexedDbStore implements RecordingStore {
   /** The questions of `isClaimed` that have no answer yet. Two at once would each find the lock of the other. */
   readonly #questions = new Map<string, Promise<boolean>>();
   readonly #listeners = new Set<() => void>();
+  #leavingUntilMs = -Infinity;
+
+  get isLeaving(): boolean {
+    return performance.now() < this.#leavingUntilMs;
+  }
 
   get ownId(): string | undefined {
     return webStorage.recording.read();
@@ -42,9 +49,14 @@ class IndexedDbStore implements RecordingStore {
   }
 
   onLeave(listener: () => void): () => void {
+    const noteLeaving = (): void => void (this.#leavingUntilMs = performance.now() + LEAVING_MS);
+    addEventListener('beforeunload', noteLeaving);
     // Only once, because a page that returns from the back-forward cache is outdated, and is left again to reload.
     addEventListener('pagehide', listener, { once: true });
-    return () => removeEventListener('pagehide', listener);
+    return () => {
+      removeEventListener('beforeunload', noteLeaving);
+      removeEventListener('pagehide', listener);
+    };
   }
 
   /** Calls the listener whenever this page has given up its claim to a recording. */
@@ -125,8 +137,7 @@ async function isLocked(name: string): Promise<boolean> {
 
 export const indexedDbStore = new IndexedDbStore();
 
-/** Also stores the tab's tail, because a page without a real cluster continues no recording. */
-export async function deleteExpiredRecordings(): Promise<void> {
-  await deleteExpired(indexedDbStore);
-  await storeTail(indexedDbStore, [...listHostedCiphers(), ...listOtherCiphers()]);
+/** Deletes the expired recordings, which makes room, and stores the tab's tails. */
+export function maintainRecordings(): Promise<void> {
+  return deleteExpired(indexedDbStore).finally(() => storeTails(indexedDbStore));
 }

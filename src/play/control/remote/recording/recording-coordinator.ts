@@ -6,16 +6,16 @@ import type { TimelineFeed } from './timeline-feed.ts';
 import { deleteExpired } from './expiry.ts';
 import { HAS_HOLE } from './holes.ts';
 import { formatIdentity, isSameIdentity } from './recording-identity.ts';
-import { listHostedCiphers, listOtherCiphers } from './recording-keys.ts';
 import type { RecordingStore } from './recording-store.ts';
-import { type ClaimedRecording, type ContinuedRecording, RecordingOpener } from './recording-opener.ts';
+import { type ContinuedRecording, RecordingOpener } from './recording-opener.ts';
 import type { RecordingWriter } from './recording-writer.ts';
 import { waitFor } from '../../browser/wait.ts';
-import { readTail, storeTail } from './tail.ts';
 
 const ADVICE = 'save it with Share and export';
 const WHILE_FULL = `The page stores this timeline again when there is room. Until then, a reload or a closed tab can lose a part of it, so ${ADVICE}.`;
 const HAS_ROOM = 'The browser’s storage has room again.';
+const NOT_CONTINUED =
+  'A new timeline starts, because the browser’s storage is too full to continue the earlier one. If this tab has kept its end, the page stores that when there is room.';
 const DAMAGED = 'A new timeline starts. Runs has an earlier one, but that is damaged.';
 
 /** The last writer of this page. The page attaches anew before it gives up the cluster that it shows, which can be the same one. */
@@ -40,7 +40,7 @@ export class RecordingCoordinator {
   /** Undefined if the page stores nothing. */
   #opener: RecordingOpener | undefined;
   /** The writer of the attachment that this one replaces. It has released its recording. */
-  #suspended: { readonly writer: RecordingWriter; readonly opener: RecordingOpener } | undefined;
+  #suspended: RecordingWriter | undefined;
 
   constructor(options: CoordinatorOptions) {
     const { store, token, isHosted } = options;
@@ -64,11 +64,12 @@ export class RecordingCoordinator {
       const identity = this.#identify(nodes, introduction);
       const last = lastWriters.get(store);
       if (last?.identity !== undefined && isSameIdentity(last.identity, identity)) {
-        this.#suspended = { writer: last, opener: this.#opener };
+        this.#suspended = last;
         await waitFor(last.suspend());
       }
       const found = await this.#opener.find(identity, nowUs);
       if (found.type === 'damaged') this.#tellProblem(DAMAGED);
+      if (found.type === 'full') this.#tellProblem(NOT_CONTINUED);
       if (found.type === 'ended') tell({ type: 'notice', level: 'info', message: describeEnded(found.savedMs) });
       if (found.type === 'continued' && found.restored.hasHole) this.#tellProblem(HAS_HOLE);
       return found.type === 'continued' ? found : undefined;
@@ -87,22 +88,14 @@ export class RecordingCoordinator {
     introduction: ClusterIntroduction,
     deviceNames: Readonly<Record<NodeId, string>> | undefined,
   ): void {
-    void this.#suspended?.writer.close();
+    void this.#suspended?.close();
     this.#suspended = undefined;
     const { store, nowUs, tell } = this.#options;
     const opener = this.#opener;
     if (store === undefined || opener === undefined) return void writer.close();
     lastWriters.set(store, writer);
-    // The tail of a recording that has ended. If the storage fails, the tab keeps it.
-    if (readTail(store)?.id !== continued?.claimed.id) {
-      storeTail(store, [...listHostedCiphers(), ...listOtherCiphers()]).catch(() => undefined);
-    }
     const identify = (): string => this.#identify(nodes, introduction);
-    const claim = (): Promise<ClaimedRecording> =>
-      continued === undefined
-        ? opener.begin(identify(), introduction.config, nodes.startedUs)
-        : Promise.resolve(continued.claimed);
-    writer.start(claim, {
+    writer.start(continued?.claimed ?? opener.begin(identify(), introduction.config, nodes.startedUs), {
       nowUs: () => nowUs() - nodes.startedUs,
       findCompleteUs: () => nodes.findCompleteUs(),
       isWaking: () => nodes.isWaking,
@@ -125,8 +118,7 @@ export class RecordingCoordinator {
   abandon({ writer, continued }: TimelineFeed): void {
     void writer.close();
     continued?.claimed.release();
-    const suspended = this.#suspended;
-    void suspended?.writer.resume((id, mark) => suspended.opener.reclaim(id, mark));
+    void this.#suspended?.resume();
   }
 
   /** The invitation tells a hosted cluster from all others, and its id comes only with its nodes. */

@@ -3,7 +3,6 @@
 // lesson. It does keep the first, because guests recorded with that until 2.1.0.
 import { listInvitations, listTokens, readKeptKeys, writeKeptKeys } from './page-secrets.ts';
 import { RecordingCipher } from './recording-format.ts';
-import type { RecordingStore } from './recording-store.ts';
 
 /** Every page of this origin has these, so each can tell a hosted recording from another one. */
 export function listHostedCiphers(): readonly RecordingCipher[] {
@@ -19,8 +18,9 @@ export function deriveBoth(invitation: string): readonly [host: RecordingCipher,
   return [RecordingCipher.derive(invitation), RecordingCipher.deriveForGuest(invitation)];
 }
 
-export function listOtherCiphers(): readonly RecordingCipher[] {
-  return listTokens().map(RecordingCipher.derive);
+/** All that this tab has. */
+export function listCiphers(): readonly RecordingCipher[] {
+  return [...listHostedCiphers(), ...listTokens().map(RecordingCipher.derive)];
 }
 
 /** Call it before `next` replaces the stored invitation. A key decrypts recordings, and gives no access to a cluster. */
@@ -35,14 +35,4 @@ export function keepKeysBefore(next: string, isHost: boolean): void {
 
 export function keepKey({ key }: RecordingCipher): void {
   writeKeptKeys([...readKeptKeys(), key]);
-}
-
-/** Deletes the kept keys that open no recording. */
-export async function dropUnusedKeys(store: RecordingStore): Promise<void> {
-  // The keys come first, because another page can keep a further one meanwhile.
-  const keys = readKeptKeys();
-  if (keys.length === 0) return;
-  const heads = [...(await store.readHeads()).values()];
-  const unused = keys.filter((key) => !heads.some((head) => new RecordingCipher(key).fits(head)));
-  if (unused.length > 0) writeKeptKeys(readKeptKeys().filter((key) => !unused.includes(key)));
 }

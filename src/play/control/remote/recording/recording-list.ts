@@ -3,10 +3,10 @@ import type { ClusterControl } from '../../cluster-control.ts';
 import { ClusterError } from '../../cluster-error.ts';
 import { RecordedCluster } from '../../files/recorded-cluster.ts';
 import { formatStartDate } from '../../start-date.ts';
-import { findExpiryMs } from './expiry.ts';
+import { dropUnusedKeys, findExpiryMs } from './expiry.ts';
 import { HAS_HOLE } from './holes.ts';
-import { RECORDING_VERSION, type RecordingCipher, type StoredHead } from './recording-format.ts';
-import { dropUnusedKeys, keepKey, listHostedCiphers, listLastingCiphers, listOtherCiphers } from './recording-keys.ts';
+import { RECORDING_VERSION, type StoredHead } from './recording-format.ts';
+import { keepKey, listCiphers, listLastingCiphers } from './recording-keys.ts';
 import type { RecordingStore } from './recording-store.ts';
 import { readRecording } from './restore-recording.ts';
 import { mayStay, openRecording } from './stored-recording.ts';
@@ -30,10 +30,6 @@ export interface ListedRecordings {
   readonly recordings: readonly ListedRecording[];
   /** The ids of those that no key opens and that never expire, so that only the person can make room. */
   readonly unreadable: readonly string[];
-}
-
-function listCiphers(): readonly RecordingCipher[] {
-  return [...listHostedCiphers(), ...listOtherCiphers()];
 }
 
 /** The recordings that this page can decrypt, and that no open page is writing. Each method rejects if the storage fails. */

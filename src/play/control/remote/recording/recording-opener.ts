@@ -9,12 +9,13 @@ import { deriveBoth } from './recording-keys.ts';
 import type { RecordingStore } from './recording-store.ts';
 import { readRecording, type RestoredRecording } from './restore-recording.ts';
 import { isKept, type OpenedRecording, openRecording } from './stored-recording.ts';
+import { isQuotaError } from '../../browser/storage-words.ts';
 import { waitFor } from '../../browser/wait.ts';
 import {
   type ExtendedRecording,
   extendRecording,
   markOf,
-  readTail,
+  readTails,
   type TailBase,
   type UnstoredParts,
 } from './tail.ts';
@@ -22,8 +23,8 @@ import {
 /** A recording goes on if the page returns within this time. */
 const MAX_ABSENCE_MS = 3_600_000;
 
-/** A recording that only this page may write, until it calls `release`. */
-export interface ClaimedRecording {
+/** A recording that this page adds to. It must have the claim for each write. */
+export interface WritableRecording {
   readonly id: string;
   readonly head: RecordingHead;
   /** What the storage has of it, and what the tab's tail has added. */
@@ -35,8 +36,13 @@ export interface ClaimedRecording {
   readonly isKept: boolean;
   readonly store: RecordingStore;
   readonly cipher: RecordingCipher;
-  readonly release: () => void;
+  /** Ends the claim. Undefined for a new recording, which is claimed for its first write. */
+  readonly release: (() => void) | undefined;
+  /** Resolves to the function that ends the claim. Rejects if another page has it, or if the stored head no longer has that mark. */
+  readonly claim: (mark: string) => Promise<() => void>;
 }
+
+type ClaimedRecording = WritableRecording & { readonly release: () => void };
 
 export interface ContinuedRecording {
   readonly type: 'continued';
@@ -50,6 +56,8 @@ export type FoundRecording =
   | ContinuedRecording
   | { readonly type: 'ended'; readonly savedMs: number }
   | { readonly type: 'damaged' }
+  /** A lock without Web Locks needs room, and the storage has none. */
+  | { readonly type: 'full' }
   | { readonly type: 'none' };
 
 interface Candidate extends OpenedRecording {
@@ -60,7 +68,7 @@ interface Candidate extends OpenedRecording {
 
 const NO_TAIL = { parts: new Map<number, never>(), partialUntilIndex: 0 };
 
-/** Finds or begins a recording that one token decrypts, and claims it for this page. Each method rejects if the storage fails. */
+/** Finds or begins a recording that one token decrypts. */
 export class RecordingOpener {
   readonly #store: RecordingStore;
   /** The key of a new recording. One that continues keeps its own. */
@@ -78,10 +86,18 @@ export class RecordingOpener {
   /**
    * Finds the recording that this page continues: that of its own tab, or else the one that began first, because a second tab has
    * only a part of the lesson. Without one, it finds the one that ended last. It passes over those of other open pages. A wrong choice
-   * loses nothing, because Runs lists all others.
+   * loses nothing, because Runs lists all others. Rejects if the storage fails.
    */
   async find(identity: string, nowUs: () => number): Promise<FoundRecording> {
-    const candidates = await this.#list();
+    try {
+      return await this.#choose(await this.#list(), identity, nowUs);
+    } catch (error) {
+      if (isQuotaError(error)) return { type: 'none' };
+      throw error;
+    }
+  }
+
+  async #choose(candidates: readonly Candidate[], identity: string, nowUs: () => number): Promise<FoundRecording> {
     const canContinue = ({ stored, head }: Candidate): boolean =>
       Date.now() - stored.savedMs <= MAX_ABSENCE_MS &&
       head.count < MAX_ARCHIVED_EVENTS &&
@@ -89,8 +105,11 @@ export class RecordingOpener {
     const rankOf = ({ id, head }: Candidate): number => (id === this.#store.ownId ? 0 : head.originUs);
     let isDamaged = false;
     for (const { id } of candidates.filter(canContinue).sort((one, other) => rankOf(one) - rankOf(other))) {
-      const found = await this.#continue(id, nowUs);
-      if (found.type === 'continued') return found;
+      const found = await this.#continue(id, nowUs).catch((error: unknown) => {
+        if (isQuotaError(error)) return { type: 'full' } as const;
+        throw error;
+      });
+      if (found.type === 'continued' || found.type === 'full') return found;
       isDamaged ||= found.type === 'damaged';
     }
     if (isDamaged) return { type: 'damaged' };
@@ -101,25 +120,21 @@ export class RecordingOpener {
     return { type: 'none' };
   }
 
-  async begin(identity: string, config: RunConfig, originUs: number): Promise<ClaimedRecording> {
-    const id = createNonce();
-    const release = await this.#claim(id);
-    if (release === undefined) throw new Error('Another page has its lock');
+  /** It needs no storage, so that a page can keep a tail from its first event on. */
+  begin(identity: string, config: RunConfig, originUs: number): WritableRecording {
     const head = { identity, config, originUs, untilUs: 0, attachments: 0, nextPart: 0, nextIndex: 0, count: 0 };
     return {
-      ...this.#common,
-      id,
+      ...this.#describe(createNonce()),
       head,
       cipher: this.#cipher,
       base: { mark: markOf(undefined), head },
       unstored: NO_TAIL,
       isKept: false,
-      release,
+      release: undefined,
     };
   }
 
-  /** Claims a recording that this page has released. Rejects if another page has it, or has written to it since. */
-  async reclaim(id: string, mark: string): Promise<() => void> {
+  async #claimUnchanged(id: string, mark: string): Promise<() => void> {
     const release = await this.#claim(id);
     try {
       const stored = (await waitFor(this.#store.readHeads())).get(id);
@@ -131,8 +146,8 @@ export class RecordingOpener {
     }
   }
 
-  get #common(): Pick<ClaimedRecording, 'store' | 'canStay'> {
-    return { store: this.#store, canStay: this.#canStay };
+  #describe(id: string): Pick<WritableRecording, 'id' | 'store' | 'canStay' | 'claim'> {
+    return { id, store: this.#store, canStay: this.#canStay, claim: (mark) => this.#claimUnchanged(id, mark) };
   }
 
   async #list(): Promise<readonly Candidate[]> {
@@ -141,12 +156,14 @@ export class RecordingOpener {
       const opened = openRecording(stored, this.#ciphers);
       return opened === undefined ? [] : { id, ...opened };
     });
-    const tail = readTail(this.#store);
-    const opened = tail && openRecording(tail.head, this.#ciphers);
-    const extended = opened && extendRecording(tail, heads.get(tail.id), opened.cipher);
-    if (tail === undefined || opened === undefined || extended === undefined) return candidates;
-    const head = { ...opened.head, ...extended.head, savedUs: opened.head.savedUs };
-    return [...candidates.filter(({ id }) => id !== tail.id), { ...opened, id: tail.id, head, extended }];
+    const withTails = readTails(this.#store).flatMap((tail) => {
+      const opened = openRecording(tail.head, this.#ciphers);
+      const extended = opened && extendRecording(tail, heads.get(tail.id), opened.cipher);
+      if (opened === undefined || extended === undefined) return [];
+      const head = { ...opened.head, ...extended.head, savedUs: opened.head.savedUs };
+      return { ...opened, id: tail.id, head, extended };
+    });
+    return [...candidates.filter(({ id }) => !withTails.some((one) => one.id === id)), ...withTails];
   }
 
   async #continue(id: string, nowUs: () => number): Promise<FoundRecording> {
@@ -166,7 +183,7 @@ export class RecordingOpener {
       const stays = await isKept(found.stored, async () => parts);
       const base = found.extended?.base ?? { mark: markOf(found.stored), head };
       const unstored = found.extended ?? NO_TAIL;
-      const claimed = { ...this.#common, id, head, base, unstored, cipher: found.cipher, isKept: stays, release };
+      const claimed = { ...this.#describe(id), head, base, unstored, cipher: found.cipher, isKept: stays, release };
       return { type: 'continued', claimed, restored, originUs: findOriginUs(found, nowUs()) };
     } catch (error) {
       release();

@@ -22,6 +22,8 @@ export interface RecordingStore {
   /** Returns false if the browser refuses it. */
   writeTail(text: string): boolean;
   removeTail(): void;
+  /** True for some seconds after a navigation has started. The page can still stay. */
+  readonly isLeaving: boolean;
   /** Calls the listener when the page is left, which is its last chance to act. Returns the function that removes it. */
   onLeave(listener: () => void): () => void;
 }

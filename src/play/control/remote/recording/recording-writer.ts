@@ -6,8 +6,9 @@ import { ContactTracker } from '../../../../core/timeline/outages/contact-tracke
 import { describeStorageFailure, isQuotaError } from '../../browser/storage-words.ts';
 import { PartLayout } from './part-layout.ts';
 import type { RecordingHead, StoredHead } from './recording-format.ts';
-import type { ClaimedRecording } from './recording-opener.ts';
-import { appendTail, dropTail, keepTail, markOf, reduceTail, type Tail, type TailBase } from './tail.ts';
+import { keepKey } from './recording-keys.ts';
+import type { WritableRecording } from './recording-opener.ts';
+import { appendTail, dropTail, keepTail, markOf, reduceTail, storeTails, type Tail, type TailBase } from './tail.ts';
 import { isLossOfContact, isWriteOrFault } from './write-or-fault.ts';
 
 const WRITE_EVERY_MS = 500;
@@ -42,13 +43,13 @@ export interface WriterPorts {
 }
 
 interface OpenRecording {
-  readonly claimed: ClaimedRecording;
+  readonly recording: WritableRecording;
   readonly ports: WriterPorts;
   layout: PartLayout;
   /** The state of the storage after the last write that has ended, and after the one that is under way. */
   stored: TailBase;
   pending: TailBase | undefined;
-  /** Ends the claim. Undefined while the writer is suspended. */
+  /** Ends the claim. Undefined until the next write claims the recording. */
   release: (() => void) | undefined;
 }
 
@@ -66,7 +67,10 @@ export class RecordingWriter {
   #open: OpenRecording | undefined;
   #isWhole = true;
   #isFull = false;
+  #isSuspended = false;
   #mayHaveTail = true;
+  /** The earliest moment for the next attempt to store the tails of other recordings. */
+  #otherTailsDueUs = -Infinity;
   readonly #heard = new Set<string>();
   /** The nodes whose events were dropped, until they report their whole state. */
   #unreported = new Set<string>();
@@ -75,8 +79,6 @@ export class RecordingWriter {
   #work: Promise<void> | undefined;
   #writtenUs = -Infinity;
   #timer: ReturnType<typeof setInterval> | undefined;
-  /** Set while the recording is not claimed yet. */
-  #retryClaim: (() => void) | undefined;
   #stopListening: (() => void) | undefined;
 
   /** Events wait until {@link start} or {@link close}. `afterUs` is the time of the last event that is recorded already. */
@@ -100,45 +102,41 @@ export class RecordingWriter {
       !isLossOfContact(timed) || (this.#heard.has(targetOf(timed)) && ports?.isWaking() === false);
     this.#hasWriteOrFault ||= events.some((timed) => isWriteOrFault(timed) && counts(timed));
     if (ports === undefined) return;
-    if (this.#work === undefined) {
+    if (this.#work === undefined && !this.#isSuspended) {
       // A hidden tab can run its timers only once a minute.
-      if (ports.nowUs() - this.#writtenUs > WRITE_EVERY_MS * 1_000) this.#tick(ports);
+      if (ports.nowUs() - this.#writtenUs > WRITE_EVERY_MS * 1_000) this.#tick();
     } else if ((this.#merge?.size ?? 0) > MAX_UNWRITTEN_EVENTS) this.#fail(ports, 'The browser’s storage is too slow.');
   }
 
-  /** `claim` is called again while the storage is full, because a lock can need room in it. */
-  start(claim: () => Promise<ClaimedRecording>, ports: WriterPorts): void {
-    this.#timer = setInterval(() => this.#tick(ports), WRITE_EVERY_MS);
-    this.#retryClaim = () =>
-      this.#run(ports, async () => {
-        const claimed = await claim();
-        const { head, unstored, base, store, release } = claimed;
-        const layout = new PartLayout({ ...unstored, head: { ...head, attachments: head.attachments + 1 } });
-        this.#retryClaim = undefined;
-        this.#open = { claimed, ports, layout, stored: base, pending: undefined, release };
-        this.#stopListening = store.onLeave(() => this.#keepTail(true));
-      });
-    this.#retryClaim();
+  start(recording: WritableRecording, ports: WriterPorts): void {
+    const { head, unstored, base, store, release } = recording;
+    const layout = new PartLayout({ ...unstored, head: { ...head, attachments: head.attachments + 1 } });
+    this.#open = { recording, ports, layout, stored: base, pending: undefined, release };
+    this.#timer = setInterval(() => this.#tick(), WRITE_EVERY_MS);
+    this.#stopListening = store.onLeave(() => this.#keepTail(true));
+    this.#storeOtherTails(this.#open);
   }
 
   /** Stores all events that have arrived, and releases the recording. Later events wait for {@link resume}. Never rejects. */
   async suspend(): Promise<void> {
     await this.#finishWork();
+    const wasFull = this.#isFull;
     this.#write(Infinity);
     await this.#finishWork();
     if (this.#isFull) this.#keepTail(false);
+    this.#isSuspended = true;
     const open = this.#open;
-    open?.release?.();
-    if (open !== undefined) open.release = undefined;
+    if (open === undefined) return;
+    // The key of a replaced invitation counts as unused while its lesson is only in memory.
+    if (wasFull && open.recording.canStay) keepKey(open.recording.cipher);
+    open.release?.();
+    open.release = undefined;
   }
 
-  async resume(reclaim: (id: string, mark: string) => Promise<() => void>): Promise<void> {
+  async resume(): Promise<void> {
     await this.#finishWork();
-    const open = this.#open;
-    if (open === undefined || open.release !== undefined) return;
-    this.#run(open.ports, async () => {
-      open.release = await reclaim(open.claimed.id, open.stored.mark);
-    });
+    this.#isSuspended = false;
+    this.#write();
   }
 
   /** Ends the storing after all events that have arrived. Resolves to true if the storage has the whole timeline. Never rejects. */
@@ -154,17 +152,16 @@ export class RecordingWriter {
     while (this.#work !== undefined) await this.#work;
   }
 
-  #tick(ports: WriterPorts): void {
-    if (this.#work !== undefined || (this.#isFull && ports.nowUs() - this.#writtenUs < RETRY_EVERY_US)) return;
-    if (this.#retryClaim === undefined) return this.#write();
-    this.#writtenUs = ports.nowUs();
-    if ((this.#merge?.size ?? 0) > MAX_UNWRITTEN_EVENTS) this.#fail(ports, 'The browser’s storage is still full.');
-    else this.#retryClaim();
+  #tick(): void {
+    const open = this.#open;
+    // Firefox closes the sockets when a navigation starts. A write would store that as a fault: see `withoutLastLosses`.
+    if (open === undefined || open.recording.store.isLeaving) return;
+    if (!this.#isFull || open.ports.nowUs() - this.#writtenUs >= RETRY_EVERY_US) this.#write();
   }
 
   #write(givenUs?: number): void {
     const open = this.#open;
-    if (open?.release === undefined || this.#work !== undefined) return;
+    if (open === undefined || this.#isSuspended || this.#work !== undefined) return;
     const { ports } = open;
     this.#writtenUs = ports.nowUs();
     this.#run(ports, async () => {
@@ -173,6 +170,9 @@ export class RecordingWriter {
       // A recording without events is not worth an entry. Otherwise the write shows that the page is still there.
       if (open.layout.head.nextIndex === 0) return;
       try {
+        // Without Web Locks, a full storage refuses the claim too.
+        open.release ??= await open.recording.claim(open.stored.mark);
+        if (this.#open !== open) return void open.release();
         await this.#store(open);
       } catch (error) {
         if (isQuotaError(error) && open.layout.changedCount > MAX_UNWRITTEN_EVENTS) this.#shed(open);
@@ -193,11 +193,11 @@ export class RecordingWriter {
   }
 
   async #store(open: OpenRecording): Promise<void> {
-    const { claimed, ports, layout, stored: before } = open;
-    const { id, store, cipher } = claimed;
+    const { recording, ports, layout, stored: before } = open;
+    const { id, store, cipher } = recording;
     const { parts, confirm } = layout.sealChanges(cipher);
     const head = describeHead(open);
-    const sealed = this.#sealHead(claimed, head);
+    const sealed = this.#sealHead(recording, head);
     const after = { mark: markOf(sealed), head };
     open.pending = after;
     if (store.ownId !== id) store.ownId = id;
@@ -215,10 +215,20 @@ export class RecordingWriter {
     }
     if (this.#isFull) ports.onRoom(before.head.nextIndex >= layout.partialUntilIndex);
     this.#isFull = false;
+    this.#storeOtherTails(open);
   }
 
-  #sealHead(claimed: ClaimedRecording, head: RecordingHead): StoredHead {
-    return claimed.cipher.sealHead(head, claimed.isKept || (claimed.canStay && this.#hasWriteOrFault));
+  /** The writes do not wait for it. If the storage fails, the tab keeps those tails for the next attempt. */
+  #storeOtherTails({ recording: { store, id }, ports }: OpenRecording): void {
+    if (store.readTail() === undefined || ports.nowUs() < this.#otherTailsDueUs) return;
+    this.#otherTailsDueUs = Infinity;
+    void storeTails(store, id)
+      .catch(() => undefined)
+      .finally(() => (this.#otherTailsDueUs = ports.nowUs() + RETRY_EVERY_US));
+  }
+
+  #sealHead(recording: WritableRecording, head: RecordingHead): StoredHead {
+    return recording.cipher.sealHead(head, recording.isKept || (recording.canStay && this.#hasWriteOrFault));
   }
 
   /** Goes on from what the storage has, with only the person's own events of the time since. */
@@ -231,14 +241,14 @@ export class RecordingWriter {
   /** It does not wait, because the page can end at once. */
   #keepTail(isLeft: boolean): void {
     const open = this.#open;
-    if (open?.release === undefined) return;
+    if (open === undefined || this.#isSuspended) return;
     this.#take(open, Infinity, isLeft);
-    const { claimed, layout, stored, pending } = open;
+    const { recording, layout, stored, pending } = open;
     if (layout.head.nextIndex === stored.head.nextIndex) return;
-    claimed.store.ownId = claimed.id;
+    recording.store.ownId = recording.id;
     this.#mayHaveTail = true;
-    const sealHead = (head: RecordingHead): StoredHead => this.#sealHead(claimed, head);
-    keepTail({ ...claimed, sealHead }, pending === undefined ? [stored] : [stored, pending], tailOf(open));
+    const sealHead = (head: RecordingHead): StoredHead => this.#sealHead(recording, head);
+    keepTail({ ...recording, sealHead }, pending === undefined ? [stored] : [stored, pending], tailOf(open));
   }
 
   #run(ports: WriterPorts, work: () => Promise<void>): void {

@@ -1,5 +1,4 @@
-// Brings a stored recording into today's shape as it is read. A head of 2.0.0 says neither whether its recording stays, nor which parts
-// it has, nor the moment of its last write. Nothing outside this file knows that.
+// Fills in what a head of 2.0.0 lacks: whether its recording stays, which parts it has, and the moment of its last write.
 import { yieldToEventLoop } from '../../run/engine.ts';
 import { findLastIndex, type OpenedParts } from './holes.ts';
 import type { PartRange, RecordingCipher, RecordingHead, StoredHead } from './recording-format.ts';

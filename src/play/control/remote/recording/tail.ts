@@ -1,5 +1,6 @@
 // The tail of a recording is what its page has taken and the storage lacks. A page that is left cannot wait for IndexedDB, so it keeps
-// its tail in the tab's `sessionStorage`, and the tab's next page adds it to the recording.
+// its tail in the tab's `sessionStorage`, and the tab's next page adds it to the recording. While the storage is full, a tab can
+// collect the tails of several recordings. Each is one line of the text, and they share its limit.
 //
 // No event appears twice. The page cannot know whether its last write will end, so the tail names both states in which the storage can
 // be: its bases. Each has the index of the first event that it lacks, and the tail is added from there. Each write gives the head a new
@@ -12,6 +13,7 @@ import { isClientActor } from '../../../../core/run/client-actor.ts';
 import type { IndexedEvent } from '../../../../core/timeline/archive/heartbeat-filter.ts';
 import type { TimelineEvent } from '../../../../core/timeline/events/event.ts';
 import { type RecordingCipher, type RecordingHead, type StoredHead, storedHeadSchema } from './recording-format.ts';
+import { listCiphers } from './recording-keys.ts';
 import type { RecordingStore } from './recording-store.ts';
 import { isLossOfContact } from './write-or-fault.ts';
 
@@ -98,7 +100,7 @@ export function appendTail(base: RecordingHead, tail: Tail): UnstoredParts {
 }
 
 const encode = (bytes: Uint8Array): string => btoa(strFromU8(bytes, true));
-const bytesSchema = v.pipe(
+const bytesSchema: v.GenericSchema<string, Uint8Array> = v.pipe(
   v.string(),
   v.base64(),
   v.transform((text) => strToU8(atob(text), true)),
@@ -117,7 +119,13 @@ const keptTailSchema = v.pipe(
 );
 
 /** A tail as the tab keeps it. Its heads and its events are sealed as in the storage. */
-type KeptTail = v.InferOutput<typeof keptTailSchema>;
+interface KeptTail {
+  readonly id: string;
+  readonly bases: readonly { readonly mark: string; readonly head: StoredHead }[];
+  readonly head: StoredHead;
+  readonly events: Uint8Array;
+  readonly partialUntilIndex: number;
+}
 
 interface TailOwner {
   readonly id: string;
@@ -126,31 +134,63 @@ interface TailOwner {
   readonly sealHead: (head: RecordingHead) => StoredHead;
 }
 
-/** Keeps the whole tail in the tab if it fits, and otherwise as much of the person's own events as fits. */
+/**
+ * Keeps the whole tail in the tab if it fits, and otherwise as much of the person's own events as fits. The tails of other recordings
+ * always keep the person's events, unless the tab no longer has their key.
+ */
 export function keepTail({ id, store, cipher, sealHead }: TailOwner, bases: readonly TailBase[], whole: Tail): void {
-  const format = (head: RecordingHead): unknown => {
-    const stored = sealHead(head);
-    return { ...stored, sealed: encode(stored.sealed) };
-  };
-  const common = { id, bases: bases.map(({ mark, head }) => ({ mark, head: format(head) })), head: format(whole.head) };
-  const keep = ({ events, partialUntilIndex }: Tail): boolean => {
-    const text = JSON.stringify({ ...common, events: encode(cipher.sealPart(events)), partialUntilIndex });
-    return text.length <= MAX_TAIL_LENGTH && store.writeTail(text);
-  };
+  const sealedBases = bases.map(({ mark, head }) => ({ mark, head: sealHead(head) }));
+  const common = { id, bases: sealedBases, head: sealHead(whole.head) };
+  let others = readTails(store).filter((one) => one.id !== id && findCipher(one) !== undefined);
+  const keep = (tail: Tail): boolean => writeTails(store, [...others, { ...common, ...sealEvents(tail, cipher) }]);
   if (whole.events.length <= MAX_TAIL_EVENTS && keep(whole)) return;
   if (keep(reduceTail(whole))) return;
+  if (others.length > 0) {
+    others = others.map(reduceKeptTail);
+    if (keep(reduceTail(whole))) return;
+  }
   let tail = reduceTail(whole, MAX_TAIL_EVENTS);
   while (!keep(tail) && tail.events.length > 0) tail = reduceTail(tail, Math.floor(tail.events.length * 0.7));
 }
 
-export function readTail(store: RecordingStore): KeptTail | undefined {
-  const parsed = v.safeParse(keptTailSchema, store.readTail());
-  return parsed.success ? parsed.output : undefined;
+function findCipher({ head }: KeptTail): RecordingCipher | undefined {
+  return listCiphers().find((one) => one.fits(head));
+}
+
+function sealEvents(
+  { events, partialUntilIndex }: Tail,
+  cipher: RecordingCipher,
+): Pick<KeptTail, 'events' | 'partialUntilIndex'> {
+  return { events: cipher.sealPart(events), partialUntilIndex };
+}
+
+function reduceKeptTail(kept: KeptTail): KeptTail {
+  const cipher = findCipher(kept);
+  const [head, events] = [cipher?.openHead(kept.head), cipher?.openPart(kept.events)];
+  if (cipher === undefined || head === undefined || events === undefined) return kept;
+  return { ...kept, ...sealEvents(reduceTail({ head, events, partialUntilIndex: kept.partialUntilIndex }), cipher) };
+}
+
+/** Returns false if they do not fit. */
+function writeTails(store: RecordingStore, tails: readonly KeptTail[]): boolean {
+  const encodeBytes = (_: string, value: unknown): unknown => (value instanceof Uint8Array ? encode(value) : value);
+  const text = tails.map((tail) => JSON.stringify(tail, encodeBytes)).join('\n');
+  return text.length <= MAX_TAIL_LENGTH && store.writeTail(text);
+}
+
+/** The oldest first. */
+export function readTails(store: RecordingStore): readonly KeptTail[] {
+  return (store.readTail()?.split('\n') ?? []).flatMap((line) => {
+    const parsed = v.safeParse(keptTailSchema, line);
+    return parsed.success ? parsed.output : [];
+  });
 }
 
 /** Call it after a write to that recording. */
 export function dropTail(store: RecordingStore, id: string): void {
-  if (readTail(store)?.id === id) store.removeTail();
+  const others = readTails(store).filter((one) => one.id !== id);
+  if (others.length === 0) store.removeTail();
+  else writeTails(store, others);
 }
 
 /** Undefined if the tail belongs to another key, or to another state of its recording than `stored`. */
@@ -170,14 +210,21 @@ export function extendRecording(
   return { ...unstored, base: { mark, head: base } };
 }
 
-/** Stores the tab's tail if one of these keys opens it, and no page is writing its recording. Rejects if the storage fails. */
-export async function storeTail(store: RecordingStore, ciphers: readonly RecordingCipher[]): Promise<void> {
-  const kept = readTail(store);
-  const cipher = kept && ciphers.find((one) => one.fits(kept.head));
-  if (kept === undefined || cipher === undefined) return;
-  const release = await store.claim(kept.id);
+/** Stores each tail that a key of the tab opens, and whose recording no page is writing. Rejects if the storage fails. */
+export async function storeTails(store: RecordingStore, exceptId?: string): Promise<void> {
+  for (const kept of readTails(store)) {
+    const cipher = kept.id === exceptId ? undefined : findCipher(kept);
+    if (cipher !== undefined) await storeTail(store, kept.id, cipher);
+  }
+}
+
+async function storeTail(store: RecordingStore, id: string, cipher: RecordingCipher): Promise<void> {
+  const release = await store.claim(id);
   if (release === undefined) return;
   try {
+    // Its writer can have replaced it until now.
+    const kept = readTails(store).find((one) => one.id === id);
+    if (kept === undefined) return;
     const extended = extendRecording(kept, (await store.readHeads()).get(kept.id), cipher);
     if (extended !== undefined) {
       const parts = new Map([...extended.parts].map(([number, part]) => [number, cipher.sealPart(part)]));

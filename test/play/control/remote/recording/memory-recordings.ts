@@ -13,6 +13,7 @@ interface TabItems {
 }
 
 export interface MemoryPage extends RecordingStore, TabItems {
+  isLeaving: boolean;
   /** Ends the page without notice, as a crash does: it writes nothing more, and its locks are free. */
   readonly close: () => void;
   /** Ends the page as a reload does. */
@@ -27,6 +28,8 @@ export class MemoryRecordings {
   /** Each write waits for these, before and after it takes effect. */
   beforeWrite: Promise<void> | undefined;
   afterWrite: Promise<void> | undefined;
+  /** Each claim of a free recording fails with it, as in a full storage without Web Locks. */
+  lockFailure: Error | undefined;
   maxTailLength = Infinity;
   readonly #holders = new Map<string, object>();
 
@@ -39,6 +42,7 @@ export class MemoryRecordings {
     const page: MemoryPage = {
       ownId: tab.ownId,
       tail: tab.tail,
+      isLeaving: false,
       readTail: () => page.tail,
       writeTail: (text) => {
         if (text.length > this.maxTailLength) return false;
@@ -73,7 +77,9 @@ export class MemoryRecordings {
       },
       delete: async (id) => void stored.delete(id),
       claim: async (id) => {
+        if (isClosed) return () => undefined;
         if (holders.has(id)) return undefined;
+        if (this.lockFailure !== undefined) throw this.lockFailure;
         holders.set(id, page);
         return () => void (holders.get(id) === page && holders.delete(id));
       },

@@ -52,9 +52,9 @@ async function record(
   { token = INVITATION, isWaking = false, hasHeard = true } = {},
 ): Promise<string> {
   const opener = new RecordingOpener(browser.openPage(), token, token === INVITATION);
-  const claiming = opener.begin('cluster', defaultRunConfig, Date.now() * 1_000);
+  const recording = opener.begin('cluster', defaultRunConfig, Date.now() * 1_000);
   const writer = new RecordingWriter(undefined);
-  writer.start(() => claiming, {
+  writer.start(recording, {
     nowUs: () => 3e6,
     findCompleteUs: () => 3e6,
     isWaking: () => isWaking,
@@ -65,11 +65,10 @@ async function record(
     onLoss: () => expect.unreachable(),
     onEnd: (reason) => expect.unreachable(reason),
   });
-  await vi.waitUntil(() => writer.identity);
   if (hasHeard) writer.add('n2', startOfNode);
   writer.add(event.actor, [event]);
   expect(await writer.close()).toBe(true);
-  return (await claiming).id;
+  return recording.id;
 }
 
 async function cleanUpAfter(days: number): Promise<readonly string[]> {

@@ -42,7 +42,7 @@ async function openPage(store: MemoryPage) {
     onRoom: vi.fn<(isWhole: boolean) => void>(),
     onEnd: (reason: string) => expect.unreachable(reason),
   };
-  writer.start(async () => continued?.claimed ?? opener.begin('cluster', defaultRunConfig, originUs), ports);
+  writer.start(continued?.claimed ?? opener.begin('cluster', defaultRunConfig, originUs), ports);
   await vi.advanceTimersByTimeAsync(0);
   const add = (actor: string, requestIds: readonly string[], value = ''): void => {
     const toEvent = (requestId: string): TimelineEvent => ({
@@ -116,8 +116,9 @@ it('a loss of contact just before the page is left is kept only if the node has 
   const { store, writer } = await openPage(browser.openPage());
   const lose = (node: string) => ({ type: 'crash', node, reason: 'closed', isUnreachable: true }) as const;
   const actions = [lose('n1'), lose('n2'), { type: 'revive', node: 'n1' } as const];
-  for (const action of actions)
+  for (const action of actions) {
     writer.add('cluster', [{ atUs: 1, actor: 'cluster', event: { type: 'action', action } }]);
+  }
   store.leave();
   const { events } = await openPage(browser.openPage(store));
   expect(events.map(({ event }) => event.type === 'action' && event.action)).toEqual([actions[0], actions[2]]);
@@ -139,22 +140,32 @@ it('a tab keeps at most 1 MB, encrypted, and of too many requests of the person 
   expect(next.ids).toEqual(ids.slice(-next.ids.length));
 });
 
-it('too many events for a full storage become a blind spot, and the page then stores again', async () => {
-  const browser = new MemoryRecordings();
-  const page = await openPage(browser.openPage());
-  page.add('c1', ['before']);
-  await vi.advanceTimersByTimeAsync(1_000);
-  browser.failure = FULL;
-  page.add('c1', ['during']);
-  page.add(
-    LOAD_CLIENT,
-    Array.from({ length: MAX_UNWRITTEN_EVENTS + 1 }, (_, place) => `load${place}`),
-  );
-  await vi.advanceTimersByTimeAsync(1_000);
-  browser.failure = undefined;
-  page.add(LOAD_CLIENT, ['after']);
-  await vi.advanceTimersByTimeAsync(3_000);
-  expect([page.ports.requestReports.mock.calls, page.ports.onRoom.mock.calls]).toEqual([[[]], [[false]]]);
-  page.store.close();
-  expect(await openPage(browser.openPage())).toMatchObject({ ids: ['before', 'during', 'after'], hasHole: true });
-});
+it.each(['write', 'lock'])(
+  'too many events for a %s without room become a blind spot, and the page then stores again',
+  async (refused) => {
+    const browser = new MemoryRecordings();
+    const page = await openPage(browser.openPage());
+    page.add('c1', ['before']);
+    await vi.advanceTimersByTimeAsync(1_000);
+    browser.failure = FULL;
+    if (refused === 'lock') {
+      browser.lockFailure = FULL;
+      await page.writer.suspend();
+      await page.writer.resume();
+      await vi.advanceTimersByTimeAsync(1_500);
+    }
+    page.add('c1', ['during']);
+    page.add(
+      LOAD_CLIENT,
+      Array.from({ length: MAX_UNWRITTEN_EVENTS + 1 }, (_, place) => `load${place}`),
+    );
+    await vi.advanceTimersByTimeAsync(1_000);
+    browser.failure = undefined;
+    browser.lockFailure = undefined;
+    page.add(LOAD_CLIENT, ['after']);
+    await vi.advanceTimersByTimeAsync(3_000);
+    expect([page.ports.requestReports.mock.calls, page.ports.onRoom.mock.calls]).toEqual([[[]], [[false]]]);
+    page.store.close();
+    expect(await openPage(browser.openPage())).toMatchObject({ ids: ['before', 'during', 'after'], hasHole: true });
+  },
+);
