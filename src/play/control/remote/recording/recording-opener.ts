@@ -80,7 +80,8 @@ export class RecordingOpener {
     this.#store = store;
     this.#canStay = isHosted && hasHostSecret();
     this.#cipher = isHosted && !this.#canStay ? RecordingCipher.deriveForGuest(token) : RecordingCipher.derive(token);
-    this.#ciphers = isHosted ? deriveBoth(token) : [this.#cipher];
+    // A guest continues no recording of 2.1.0, whose key would outlast the invitation.
+    this.#ciphers = this.#canStay ? deriveBoth(token) : [this.#cipher];
   }
 
   /**

@@ -186,6 +186,9 @@ describe('The browser of a guest', () => {
   it('keeps a lesson of 2.1.0 and its key, which opens no later lesson of the same invitation', async () => {
     // Until then, a guest recorded as the host does.
     const old = await record(kill);
+    items.delete(webStorage.hostSecret.key);
+    const opener = new RecordingOpener(browser.openPage(), INVITATION, true);
+    expect(await opener.find('cluster', () => Date.now() * 1e3)).toEqual({ type: 'none' });
     await recordAsGuest();
     openNext();
     expect(await listIds()).toEqual([old]);
