@@ -62,6 +62,12 @@ it('the lesson of a second tab opens beside the cluster, which goes on, and outl
   const readStorage = () => page.evaluate(() => JSON.stringify([localStorage, sessionStorage]));
   await expect.poll(async () => (await showEntries(page)).count(), { timeout: WAIT_MS }).toBe(2);
   expect(await readStorage()).not.toContain(room.secret);
+  for (const entry of await entries.all()) {
+    await entry.getByRole('button', { name: 'Open' }).click();
+    await entry.getByText('Shown now').waitFor();
+    expect((await getStatus(page)).nodes.map(({ status }) => status)).not.toContain('down');
+  }
+  await page.getByRole('button', { name: 'Back to the real cluster' }).click();
   for (const left of [1, 0]) {
     expect(await readStorage()).toMatch(/recording-keys":"\w/);
     await chooseInMenu(entries.first(), 'Delete');

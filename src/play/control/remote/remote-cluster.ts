@@ -227,6 +227,8 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
       removeAbsent: (nodes) => link.removeAbsent(nodes),
       startOver: async () => {
         const access = await link.startOver();
+        // The host stops the nodes next. That ends the lesson, and is no fault in it.
+        void this.#feed.writer.close();
         return formatInvitation(access, access.hostSecret);
       },
     };
