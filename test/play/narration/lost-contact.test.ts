@@ -146,7 +146,7 @@ describe('A page that does not reach all nodes', () => {
     } as const;
     const { real: _, ...clock } = seen.clock;
     const recording = { ...seen, clock: { ...clock, file } };
-    expect(headlineOf(recording).detail).toBe('The page that recorded this had lost contact with it.');
+    expect(headlineOf(recording).detail).toBe('The recording page had lost contact.');
     expect(captionOf(recording).text).toBe('The recording does not show what the cluster did in this time.');
   });
 

@@ -48,7 +48,7 @@ export function describeBusyPort({ address, usualAddress }: LocalPage): string |
   return [
     `The port ${usualAddress} is in use, so this start serves your own page at http://${address}/ instead.`,
     `Your earlier lessons are in Runs at http://${usualAddress}/. To reach them, free that port and start again.`,
-    'Runs at that address will not list a lesson from the other one, so export it before you stop.',
+    'A lesson of this start will not be listed there, so export it before you stop.',
   ].join('\n');
 }
 

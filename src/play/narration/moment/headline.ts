@@ -69,7 +69,7 @@ function describeState(narrated: Narrated): HeadlineText {
   }
   if (isAway(view.absence)) return say('The page was away', 'It recorded nothing in this time.');
   if (problem?.type === 'offline' && clock.file !== undefined) {
-    return say('No news from the cluster', 'The page that recorded this had lost contact with it.');
+    return say('No news from the cluster', 'The recording page had lost contact.');
   }
   if (isReconnecting(narrated, problem)) return say('Reconnecting', 'This page tries each node again.');
   const name = namesIn(clock.real?.hosted, (clock.real ?? clock.file)?.deviceNames);

@@ -100,7 +100,8 @@ function Advice({ runCount }: { readonly runCount: number }) {
     if (clock.program !== undefined) return NO_PROGRAM_RUN;
     if (clusters.isAttached) {
       const own = isHostedPage() ? 'lesson' : 'recording';
-      return `The current ${own} is not listed here, because it continues in Timeline. An entry opens beside the real cluster, which keeps running.`;
+      if (clock.real === undefined) return 'An entry opens beside the real cluster, which keeps running.';
+      return `The current ${own} is not listed here, because it continues in Timeline.`;
     }
     if (challenge !== undefined) {
       return 'A challenge keeps your solution with the fewest moves, and your last unsolved attempt.';
