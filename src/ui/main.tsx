@@ -164,11 +164,19 @@ function start(control: ClusterControl, options: StartOptions = {}): WiredPlaygr
   return playground;
 }
 
+function tellSlowStorage(): void {
+  reactRoot.render(
+    <p className="start-message translate" role="status">
+      {SLOW_STORAGE}
+    </p>,
+  );
+}
+
 /** Shows the cluster of the node that serves this page, and asks for its token first. After other failures the form to attach opens. */
 async function startServed(): Promise<void> {
   try {
     const { attachFromPage } = await import('../play/control/remote/attach-from-page.ts');
-    const real = await attachFromPage(servedAddress()).catch(async (error: unknown) => {
+    const real = await attachFromPage(servedAddress(), undefined, tellSlowStorage).catch(async (error: unknown) => {
       // A link to a run, a story or typed logs needs no token.
       if (!(error instanceof TokenError) || isHostedPage() || /^#(?:run|story|logs)=/.test(location.hash)) throw error;
       return (await import('./shell/token-prompt.tsx')).askForToken(reactRoot, error);
@@ -196,7 +204,7 @@ async function startHosted(): Promise<void> {
   const { attachFromPage } = await import('../play/control/remote/attach-from-page.ts');
   let real: AttachedCluster;
   try {
-    real = await attachFromPage(servedAddress());
+    real = await attachFromPage(servedAddress(), undefined, tellSlowStorage);
   } catch (error) {
     showSentence(error instanceof Error ? error.message : String(error));
     // A ClusterError is about the invitation or the network, which a new cluster does not mend.
@@ -232,14 +240,11 @@ async function startReplayed(open: (startWith: StartPage<WiredPlayground>) => Pr
 
 /** Restores the run from the tab's journal. If another tab has that, only the saved runs have the person's changes. */
 async function startRestored(view: RunView): Promise<void> {
-  const onSlow = (): void =>
-    reactRoot.render(
-      <p className="start-message translate" role="status">
-        {SLOW_STORAGE}
-      </p>,
-    );
   // Either guess could replace the journal, so the page waits for the answer.
-  if (view === NEW_CLUSTER_VIEW || !(await waitFor(hasLostLinkJournal(), { limitMs: Infinity, onSlow }))) {
+  if (
+    view === NEW_CLUSTER_VIEW ||
+    !(await waitFor(hasLostLinkJournal(), { limitMs: Infinity, onSlow: tellSlowStorage }))
+  ) {
     return void start(createWorkerCluster('last'), { view });
   }
   const playground = start(createWorkerCluster());

@@ -17,7 +17,11 @@ import { createPageClock } from './page-clock.ts';
 import { webStorage } from '../browser/stored-names.ts';
 
 /** Attaches this page to a cluster. The tab remembers an accepted token until it is closed. */
-export async function attachFromPage(text: string, token?: string): Promise<AttachedCluster> {
+export async function attachFromPage(
+  text: string,
+  token?: string,
+  onSlowStorage?: () => void,
+): Promise<AttachedCluster> {
   const parsed = attachAddress(text);
   if ('error' in parsed) throw new ClusterError(parsed.error);
   const { address } = parsed;
@@ -32,6 +36,7 @@ export async function attachFromPage(text: string, token?: string): Promise<Atta
     link: access && (await HostedLink.connect(access, (url) => new WebSocket(url), probeParent)),
     seats: browserSeats,
     recordings: indexedDbStore,
+    onSlowStorage,
     nowUs: createPageClock(),
     members: browserMembers,
     // Browsers offer `crypto.randomUUID` only to pages of this machine and to those with TLS.

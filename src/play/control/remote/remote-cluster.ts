@@ -68,6 +68,8 @@ export interface RemoteClusterOptions {
   readonly seats?: SeatMemory;
   /** Keeps the timeline across a reload. Left out: nothing is stored. */
   readonly recordings?: RecordingStore;
+  /** Called if the storage holds up the attachment. A notice would reach the person only after it. */
+  readonly onSlowStorage?: (() => void) | undefined;
   /** Draws the name of that node, from 0 to below 1. By default `Math.random`. */
   readonly random?: () => number;
 }
@@ -116,10 +118,17 @@ export class RemoteCluster extends ClusterBase implements AttachedCluster {
 
   private constructor(options: RemoteClusterOptions) {
     super();
-    const { recordings: store, token, link, nowUs } = options;
+    const { recordings: store, token, link, nowUs, onSlowStorage } = options;
     const tell = (notice: ClusterUpdate): void => this.#tell(notice);
     this.#options = options;
-    this.#recording = new RecordingCoordinator({ store, token, isHosted: link !== undefined, nowUs, tell });
+    this.#recording = new RecordingCoordinator({
+      store,
+      token,
+      isHosted: link !== undefined,
+      nowUs,
+      tell,
+      onSlowStorage,
+    });
     this.#nodes = this.#connect(options.address, this.#feed);
   }
 

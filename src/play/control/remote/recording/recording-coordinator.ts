@@ -29,6 +29,7 @@ interface CoordinatorOptions {
   /** The page's clock, microseconds since 1970. */
   readonly nowUs: () => number;
   readonly tell: (notice: ClusterUpdate) => void;
+  readonly onSlowStorage?: (() => void) | undefined;
 }
 
 /**
@@ -67,7 +68,7 @@ export class RecordingCoordinator {
         this.#suspended = last;
         await waitFor(last.suspend());
       }
-      const found = await this.#opener.find(identity, nowUs);
+      const found = await this.#opener.find(identity, nowUs, this.#options.onSlowStorage);
       if (found.type === 'damaged') this.#tellProblem(DAMAGED);
       if (found.type === 'full') this.#tellProblem(NOT_CONTINUED);
       if (found.type === 'ended') tell({ type: 'notice', level: 'info', message: describeEnded(found.savedMs) });

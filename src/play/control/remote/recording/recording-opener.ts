@@ -75,6 +75,8 @@ export class RecordingOpener {
   readonly #cipher: RecordingCipher;
   readonly #ciphers: readonly RecordingCipher[];
   readonly #canStay: boolean;
+  /** Set only during {@link find}, because no later wait holds up the page. */
+  #onSlow: (() => void) | undefined;
 
   constructor(store: RecordingStore, token: string, isHosted: boolean) {
     this.#store = store;
@@ -89,12 +91,15 @@ export class RecordingOpener {
    * only a part of the lesson. Without one, it finds the one that ended last. It passes over those of other open pages. A wrong choice
    * loses nothing, because Runs lists all others. Rejects if the storage fails.
    */
-  async find(identity: string, nowUs: () => number): Promise<FoundRecording> {
+  async find(identity: string, nowUs: () => number, onSlow?: () => void): Promise<FoundRecording> {
+    this.#onSlow = onSlow;
     try {
       return await this.#choose(await this.#list(), identity, nowUs);
     } catch (error) {
       if (isQuotaError(error)) return { type: 'none' };
       throw error;
+    } finally {
+      this.#onSlow = undefined;
     }
   }
 
@@ -116,7 +121,7 @@ export class RecordingOpener {
     if (isDamaged) return { type: 'damaged' };
     const ended = candidates.filter((one) => !canContinue(one) && Date.now() <= (findExpiryMs(one.stored) ?? Infinity));
     for (const { id, stored } of ended.sort((one, other) => other.stored.savedMs - one.stored.savedMs)) {
-      if (!(await waitFor(this.#store.isClaimed(id)))) return { type: 'ended', savedMs: stored.savedMs };
+      if (!(await this.#wait(this.#store.isClaimed(id)))) return { type: 'ended', savedMs: stored.savedMs };
     }
     return { type: 'none' };
   }
@@ -138,7 +143,7 @@ export class RecordingOpener {
   async #claimUnchanged(id: string, mark: string): Promise<() => void> {
     const release = await this.#claim(id);
     try {
-      const stored = (await waitFor(this.#store.readHeads())).get(id);
+      const stored = (await this.#wait(this.#store.readHeads())).get(id);
       if (release !== undefined && (stored === undefined || markOf(stored) === mark)) return release;
       throw new Error('Another page has continued this timeline');
     } catch (error) {
@@ -152,7 +157,7 @@ export class RecordingOpener {
   }
 
   async #list(): Promise<readonly Candidate[]> {
-    const heads = await waitFor(this.#store.readHeads());
+    const heads = await this.#wait(this.#store.readHeads());
     const candidates = [...heads].flatMap(([id, stored]) => {
       const opened = openRecording(stored, this.#ciphers);
       return opened === undefined ? [] : { id, ...opened };
@@ -173,7 +178,7 @@ export class RecordingOpener {
     try {
       // Its last page can have written to it until now.
       const found = (await this.#list()).find((one) => one.id === id);
-      const parts = await waitFor(this.#store.readParts(id));
+      const parts = await this.#wait(this.#store.readParts(id));
       const restored = found && (await readRecording(found.head, parts, found.cipher, found.extended?.parts));
       if (found === undefined || restored === undefined) {
         release();
@@ -193,7 +198,11 @@ export class RecordingOpener {
   }
 
   #claim(id: string): Promise<(() => void) | undefined> {
-    return waitFor(this.#store.claim(id), { onLate: (release) => release?.() });
+    return this.#wait(this.#store.claim(id), (release) => release?.());
+  }
+
+  #wait<Value>(answer: Promise<Value>, onLate: (value: Value) => void = () => undefined): Promise<Value> {
+    return waitFor(answer, { onSlow: () => this.#onSlow?.(), onLate });
   }
 }
 

@@ -3,6 +3,7 @@ import type { Action } from '../../../../../src/core/run/action.ts';
 import { defaultRunConfig } from '../../../../../src/core/run/run.ts';
 import { Simulator } from '../../../../../src/core/sim/simulator.ts';
 import type { TimelineEvent } from '../../../../../src/core/timeline/events/event.ts';
+import { SLOW_STORAGE_MS, TimeLimitError } from '../../../../../src/play/control/browser/wait.ts';
 import { deleteExpired } from '../../../../../src/play/control/remote/recording/expiry.ts';
 import { readKeptKeys } from '../../../../../src/play/control/remote/recording/page-secrets.ts';
 import { RecordingWriter } from '../../../../../src/play/control/remote/recording/recording-writer.ts';
@@ -208,4 +209,20 @@ describe('The browser of a guest', () => {
     openNext(true);
     expect(await listIds()).toEqual([id]);
   });
+});
+
+it('a page that looks for its recording hears of a slow storage, and then of the limit', async () => {
+  vi.useRealTimers();
+  vi.useFakeTimers();
+  const onSlow = vi.fn<() => void>();
+  const opener = new RecordingOpener(
+    { ...browser.openPage(), readHeads: () => new Promise(() => undefined) },
+    'a token',
+    false,
+  );
+  const finding = opener.find('cluster', () => 0, onSlow).catch((error: unknown) => error);
+  await vi.advanceTimersByTimeAsync(SLOW_STORAGE_MS);
+  expect(onSlow).toHaveBeenCalledOnce();
+  await vi.advanceTimersByTimeAsync(SLOW_STORAGE_MS);
+  expect(await finding).toBeInstanceOf(TimeLimitError);
 });
