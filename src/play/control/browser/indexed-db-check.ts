@@ -1,17 +1,17 @@
 import { isQuotaError } from './storage-words.ts';
 import { databaseNames } from './stored-names.ts';
 
-const answers = new WeakMap<IDBFactory, Promise<unknown>>();
+const answers = new WeakMap<IDBFactory, Promise<boolean>>();
 
 /** Resolves to false if the browser blocks IndexedDB, as it does with blocked cookies and in frames of other sites. */
 export async function canUseIndexedDb(): Promise<boolean> {
   try {
-    if (!answers.has(indexedDB)) answers.set(indexedDB, hasDatabase(databaseNames.check));
-    await answers.get(indexedDB);
-    return true;
-  } catch (error) {
-    // Stored data can still be read, and each write reports the full storage.
-    return isQuotaError(error);
+    // With a full storage, stored data can still be read, and each write reports the failure.
+    const answer = answers.get(indexedDB) ?? hasDatabase(databaseNames.check).then(() => true, isQuotaError);
+    answers.set(indexedDB, answer);
+    return await answer;
+  } catch {
+    return false;
   }
 }
 
