@@ -115,6 +115,8 @@ export class RecordingWriter {
     this.#timer = setInterval(() => this.#tick(), WRITE_EVERY_MS);
     this.#stopListening = store.onLeave(() => this.#keepTail(true));
     this.#storeOtherTails(this.#open);
+    // The attachment can have waited seconds for a silent node, and those events are not stored yet.
+    this.#tick();
   }
 
   /** Stores all events that have arrived, and releases the recording. Later events wait for {@link resume}. Never rejects. */

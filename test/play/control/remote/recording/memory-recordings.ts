@@ -86,6 +86,8 @@ export class MemoryRecordings {
       isClaimed: async (id) => holders.has(id),
       close: () => {
         isClosed = true;
+        // Its timers run on here, and must start no write.
+        Object.assign(page, { isLeaving: true });
         for (const [id, holder] of holders) if (holder === page) holders.delete(id);
       },
     };
