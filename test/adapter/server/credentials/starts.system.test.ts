@@ -210,7 +210,7 @@ describe('whitewater serve with an authority', () => {
 
 describe.each([
   ['whitewater', 'cluster.yml', []],
-  ...(findEtcd() === undefined ? [] : [['etcd', 'etcd.json', ['--engine=etcd']] as const]),
+  ...(findEtcd() === undefined ? [] : [['etcd', 'etcd.json', ['--engine=etcd', `--etcd=${findEtcd()}`]] as const]),
 ] as const)('whitewater cluster with the engine %s', (_engine, file, options) => {
   function launch(first: number, token: string): RunningCommand {
     const args = ['cluster', ...options, '--nodes=1', '--json', `--data=${folder}`, `--port=${first}`];
