@@ -57,6 +57,7 @@ it('keeps the names under which earlier releases stored their data', () => {
         "askedToJoin: localStorage whitewater.asked-to-join",
         "deviceName: localStorage whitewater.device-name",
         "recording: sessionStorage whitewater.recording",
+        "recordingTail: sessionStorage whitewater.recording-tail",
         "recordingKeys: localStorage whitewater.recording-keys",
         "theme: localStorage whitewater.theme",
         "size: localStorage whitewater.size.A",
