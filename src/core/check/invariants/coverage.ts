@@ -40,7 +40,7 @@ export type Skip = Readonly<SkippedPeriod | SkippedEvents>;
 const MAX_SKIPS = 3;
 
 /**
- * What one invariant has compared, and what it has skipped. An invariant without a violation has held only if it skipped nothing.
+ * Counts the comparisons of one invariant, and records those that it skipped. An invariant without a violation has held only if it skipped nothing.
  *
  * An event that calls for no comparison is neither counted nor skipped. Examples are an election before the first commit, and the first
  * commit index that a partial timeline shows of a node.

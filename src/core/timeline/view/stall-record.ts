@@ -36,7 +36,7 @@ export interface Wait {
   readonly isStall: boolean;
 }
 
-/** What a view knows of stalls. Read it with `stallsIn`, because a stall can begin and end between two events. */
+/** The stalls of a view, and the writes that wait. Read it with `stallsIn`, because a stall can begin and end between two events. */
 export interface StallRecord {
   /** The last {@link MAX_STALLS} that have ended, oldest first. */
   readonly ended: readonly Stall[];

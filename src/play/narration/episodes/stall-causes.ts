@@ -19,7 +19,7 @@ export interface StallCause {
 
 export type PeriodsByNode = ReadonlyMap<NodeId, readonly Period[]>;
 
-/** What the events show of the time of a stall. The periods can reach beyond it. */
+/** The faults and long waits during a stall. The periods can reach beyond it. */
 export interface StallEvidence {
   /** At its end, or soon after. */
   readonly view: View;

@@ -27,7 +27,7 @@ const MAX_ABSENCE_MS = 3_600_000;
 export interface WritableRecording {
   readonly id: string;
   readonly head: RecordingHead;
-  /** What the storage has of it, and what the tab's tail has added. */
+  /** Its stored state, and the events that the tab's tail adds. */
   readonly base: TailBase;
   readonly unstored: Omit<UnstoredParts, 'head'>;
   /** This is the host's browser, which keeps a lesson. */
