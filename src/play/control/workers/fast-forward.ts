@@ -14,8 +14,8 @@ import { databaseNames } from '../browser/stored-names.ts';
 /** The most that a worker simulates in one call, so that the call never reaches its time limit. */
 const CALL_US = 60_000_000;
 const CALL_ACTIONS = 1_000;
-/** The time limit for writing a disk, in real seconds. 100,000 entries take a slow machine minutes. */
-const STORE_TIMEOUT_S = 300;
+/** The time limit for writing a disk, in real milliseconds. 100,000 entries take a slow machine minutes. */
+const STORE_LIMIT_MS = 300_000;
 
 export interface FastForwardOptions {
   readonly createWorker: (id: NodeId) => Worker;
@@ -166,7 +166,7 @@ class SimulatingWorker {
     try {
       await this.#catchingUp;
       await this.#catchUp();
-      const result = await this.#handle.ask<OpenResult>((control) => control.storeSimulated(options), STORE_TIMEOUT_S);
+      const result = await this.#handle.ask<OpenResult>((control) => control.storeSimulated(options), STORE_LIMIT_MS);
       if (result.type === 'failed') throw new Error(result.message);
       return this.#handle;
     } catch (error) {

@@ -1,5 +1,5 @@
 import * as fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { RunStart, RunJournal } from '../../../../src/play/control/run/journal.ts';
 import { restoreCluster } from '../../../../src/play/control/run/restore.ts';
 import { WorkerEngine, type SimulatedStart } from '../../../../src/play/control/workers/worker-engine.ts';
@@ -155,6 +155,17 @@ describe('A fast-forwarded run', () => {
     expect(await readRecordedEvents(cluster)).toEqual(
       recordRun(await cluster.run()).slice(-(await readRecordedEvents(cluster)).length),
     );
+    await cluster.dispose();
+  });
+
+  it('waits for a database that takes four minutes to write', async () => {
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+    onTestFinished(() => void vi.useRealTimers());
+    const { cluster, notices } = openPage({ faults: { beforeFill: () => void vi.advanceTimersByTime(240_000) } });
+    await cluster.load({ ...recorded, config: { ...recorded.config, nodes: 1 }, actions: [] });
+    await cluster.advanceTo(1_500);
+    const { nodes } = await cluster.status();
+    expect({ notices, statuses: nodes.map(({ status }) => status) }).toEqual({ notices: [], statuses: ['up'] });
     await cluster.dispose();
   });
 
