@@ -35,8 +35,8 @@ export const browserMembers: MemberFactory = {
     await deleteDatabase(databaseNames.member(cluster, node));
   },
 
-  lock: (node, cluster) =>
-    waitFor(lockDatabase(node, cluster), { limitMs: LOCK_LIMIT_MS, onLate: (release) => release() }).catch(
+  lock: (node, cluster, onSlow) =>
+    waitFor(lockDatabase(node, cluster), { limitMs: LOCK_LIMIT_MS, onSlow, onLate: (release) => release() }).catch(
       (error: unknown) => {
         throw error instanceof TimeLimitError ? new ClusterError(`${node} cannot start, ${NO_ANSWER}`) : error;
       },

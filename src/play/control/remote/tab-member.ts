@@ -36,8 +36,8 @@ export interface MemberFactory {
   remember(node: NodeId, cluster: string): void;
   /** Deletes the database of a node that has stopped. */
   forget(node: NodeId, cluster: string): Promise<void>;
-  /** Keeps other tabs from the node's database, until the result is called. Rejects with a ClusterError. */
-  lock(node: NodeId, cluster: string): Promise<() => void>;
+  /** Keeps other tabs from the node's database, until the result is called. `onSlow` tells of a long wait. Rejects with a ClusterError. */
+  lock(node: NodeId, cluster: string, onSlow: () => void): Promise<() => void>;
   spawn(node: NodeId, onMessage: (message: FromMember) => void): MemberWorker;
 }
 
@@ -97,7 +97,8 @@ export class TabMember {
   /** `cluster` names the database. Rejects with a ClusterError if the node cannot start. */
   async start(cluster: string, settings: RunSettings, how?: MemberStart): Promise<void> {
     const { node } = this.name;
-    this.#releaseLock = await this.#factory.lock(node, cluster);
+    const onSlow = (): void => this.#ports.onProblem(`The browser’s storage is slow. ${node} waits for it.`);
+    this.#releaseLock = await this.#factory.lock(node, cluster, onSlow);
     const hasBegun = how?.isReturn ?? this.#factory.remembered(cluster) === node;
     const database = databaseNames.member(cluster, node);
     try {

@@ -123,6 +123,20 @@ describe('a member in a tab', () => {
     await (await start(reportStart)).stop();
   });
 
+  it('says that it waits for a slow storage, and later that it cannot start', async () => {
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+    onTestFinished(() => void vi.useRealTimers());
+    vi.stubGlobal('navigator', { locks: { request: () => new Promise(() => undefined) } });
+    const onProblem = vi.fn();
+    const member = new TabMember({ node: 'n30', cluster: 'c' }, browserMembers, { ...ports, onProblem });
+    onTestFinished(() => member.close());
+    const starting = member.start('c', settings).catch((error: Error) => error.message);
+    await vi.advanceTimersByTimeAsync(5_000);
+    expect(onProblem.mock.calls).toEqual([['The browser’s storage is slow. n30 waits for it.']]);
+    await vi.advanceTimersByTimeAsync(35_000);
+    expect(await starting).toContain('n30 cannot start');
+  });
+
   it('whose worker cannot be loaded says so', async () => {
     await expect(start((worker) => worker.breakDown())).rejects.toThrow('its worker could not be loaded');
   });
