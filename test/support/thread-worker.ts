@@ -11,6 +11,8 @@ export interface WorkerFaults {
   readonly beforeWrite?: (worker: ThreadWorker, write: StorageWrite) => Promise<void> | undefined;
   /** Called after each write, before it is confirmed. */
   readonly afterWrite?: (worker: ThreadWorker, write: StorageWrite) => Promise<void> | undefined;
+  /** Called before a database is read. The read waits for it. */
+  readonly beforeLoad?: (worker: ThreadWorker) => Promise<void> | undefined;
   readonly beforeConnect?: (worker: ThreadWorker, peer: NodeId) => void;
   readonly beforeStart?: (worker: ThreadWorker) => void;
   /** Called before the disk of a simulated node is stored. */
@@ -48,7 +50,10 @@ export class ThreadWorker {
       openDatabase: ({ id: node, databaseName }) => {
         const disk = diskOf(databaseName);
         return Promise.resolve({
-          load: () => new Promise((resolve) => resolve(disk.load(node))),
+          load: async () => {
+            await faults.beforeLoad?.(this);
+            return disk.load(node);
+          },
           damage: (damage) => disk.damage(damage),
           fill: (source) => {
             faults.beforeFill?.(this);

@@ -7,8 +7,8 @@ import { NodeWorkerHandle } from './node-worker-handle.ts';
 import { errorMessage } from '../../../core/base/errors.ts';
 import { databaseNames } from '../browser/stored-names.ts';
 
-/** A call uses up to two databases. The worker gives up first, because it knows the reason. Real milliseconds. */
-const DATABASE_LIMIT_MS = 2.5 * DISK_LIMIT_MS;
+/** A call waits for the storage up to three times. The worker gives up first, because it knows the reason. Real milliseconds. */
+const DATABASE_LIMIT_MS = 3.5 * DISK_LIMIT_MS;
 
 const READER = 'reader';
 
@@ -26,12 +26,13 @@ export function openDatabase(
 /**
  * The contents of the disks of nodes that are down, without those that cannot be read. One worker reads them all, because starting
  * a worker takes longer than reading a usual disk. If it breaks, each missing disk gets its own, so that one cannot hide the others.
- * Rejects with a TimeLimitError if a disk does not answer, because it may hold the latest write.
+ * Rejects with a TimeLimitError if a disk does not answer within `limitMs`, because it may hold the latest write.
  */
 export async function readDatabases(
   nodes: readonly NodeId[],
   cluster: string,
   createWorker: (name: string) => Worker,
+  limitMs = DISK_LIMIT_MS,
 ): Promise<Map<NodeId, Recovered>> {
   const databases = new Map<NodeId, Recovered>();
   if (nodes.length === 0) return databases;
@@ -39,14 +40,14 @@ export async function readDatabases(
   await Promise.allSettled(
     nodes.map(async (id) => {
       const options = { id, databaseName: databaseNames.node(cluster, id), cluster, hasBegun: true, limitMs: Infinity };
-      databases.set(id, await handle.ask((control) => control.read(options), DISK_LIMIT_MS));
+      databases.set(id, await handle.ask((control) => control.read(options), limitMs));
     }),
   );
   const { failure } = handle;
   handle.terminate();
   if (failure instanceof TimeLimitError) throw new TimeLimitError(`${SILENT_STORAGE} The cluster stays stored.`);
   const missing = failure !== undefined && nodes.length > 1 ? nodes.filter((id) => !databases.has(id)) : [];
-  const retried = await Promise.all(missing.map((id) => readDatabases([id], cluster, createWorker)));
+  const retried = await Promise.all(missing.map((id) => readDatabases([id], cluster, createWorker, limitMs)));
   return new Map([databases, ...retried].flatMap((some) => [...some]));
 }
 

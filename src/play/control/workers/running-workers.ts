@@ -175,8 +175,9 @@ export class RunningWorkers {
     endUs: number,
   ): Promise<Report> {
     handle.stop();
-    // A disk that cannot be read in time counts as one without new writes. The node will hardly start from it again.
-    const disks = await readDatabases([id], this.#cluster, this.#createWorker).catch(() => undefined);
+    // This has no time limit, because after a guess the node could return with other entries than in a replay. A disk that cannot be
+    // read counts as one without new writes. The node will hardly start from it again.
+    const disks = await readDatabases([id], this.#cluster, this.#createWorker, Infinity).catch(() => undefined);
     const lastWriteUs = disks?.get(id)?.atUs ?? -1;
     // Read after the disk, because by then a report that preceded the writes has arrived.
     const report = handle.lastReport;

@@ -163,6 +163,19 @@ describe('A replay gives the same events', () => {
     expect(played.replayInSimulator()).toEqual(played.events);
   });
 
+  it('if a worker breaks after a write, and its disk then takes ten minutes to answer', async () => {
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+    const beforeLoad = ({ id }: ThreadWorker) =>
+      id === 'reader' ? vi.advanceTimersByTimeAsync(600_000).then(() => undefined) : undefined;
+    const played = await RecordedCluster.start({ faults: { afterWrite: atWrite('n2', 2, breaking), beforeLoad } });
+    await played.advance(400);
+    await played.act(write('r1', 'a'));
+    await played.advance(600);
+    expect(played.crashes).toMatchObject([{ node: 'n2', reason: "n2's worker broke: boom" }]);
+    await continueRun(played, 'n2');
+    expect(played.replayInSimulator()).toEqual(played.events);
+  });
+
   it('if a node throws at an action, where the crash comes first', async () => {
     const played = await RecordedCluster.start();
     await played.advance(400);
