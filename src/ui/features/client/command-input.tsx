@@ -1,5 +1,13 @@
 import { CornerDownLeft } from 'lucide-react';
-import { type ClipboardEvent, type KeyboardEvent, useEffect, useEffectEvent, useId, useRef } from 'react';
+import {
+  type ClipboardEvent,
+  type FocusEvent,
+  type KeyboardEvent,
+  useEffect,
+  useEffectEvent,
+  useId,
+  useRef,
+} from 'react';
 import { findCommand } from '../../../play/control/commands/catalog.ts';
 import { unformatLines } from '../../../play/control/commands/line-text.ts';
 import { parseBoxLine } from '../../../play/control/commands/typed-line.ts';
@@ -19,6 +27,8 @@ export function CommandInput({ runLine, runPasted, clearProblem }: Omit<Commands
   const { line, suggestions, chosen } = editing;
   const list = useId();
   const input = useRef<HTMLInputElement>(null);
+  /** True until the person takes the focus to something else on the page. */
+  const isEntered = useRef(false);
   const store = usePlaygroundStore();
   const draft = usePlayground((playground) => playground.draft);
   useTypeToWrite(input);
@@ -52,6 +62,15 @@ export function CommandInput({ runLine, runPasted, clearProblem }: Omit<Commands
   };
   const suggestIfEmpty = (): void => {
     if (line === '') editing.suggest();
+  };
+  // The focus also returns by itself: with the window, and after the page was hidden to open a run. The list would then cover the tabs.
+  const enter = (): void => {
+    if (!isEntered.current) suggestIfEmpty();
+    isEntered.current = true;
+  };
+  const leave = ({ currentTarget: box }: FocusEvent): void => {
+    isEntered.current = document.activeElement === box || box.getClientRects().length === 0;
+    editing.close();
   };
   const submit = (): void => {
     if (line.trim() !== '') return editing.submit();
@@ -108,9 +127,9 @@ export function CommandInput({ runLine, runPasted, clearProblem }: Omit<Commands
           if (handleKey(event, { ...editing, take, submit })) event.preventDefault();
         }}
         onPaste={paste}
-        onFocus={suggestIfEmpty}
+        onFocus={enter}
         onClick={suggestIfEmpty}
-        onBlur={editing.close}
+        onBlur={leave}
       />
       <Button look="primary" onClick={line.trim() === '' ? writeSample : submit}>
         {nameButton(line, store.getState())}

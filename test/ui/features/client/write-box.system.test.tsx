@@ -1,5 +1,5 @@
 // @vitest-environment happy-dom
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { parseCommandLine } from '../../../../src/play/control/commands/parse.ts';
 import { WriteBox } from '../../../../src/ui/features/client/client-panel.tsx';
 import { suggestStarters } from '../../../../src/ui/features/client/suggestions.ts';
@@ -52,6 +52,23 @@ test('a read of x＝5 shows its answer with the sign to type, also among pasted 
   await expect
     .poll(() => drawn.text('.said'))
     .toBe('Ran 2 lines. Line 2: To write, type = instead of the full-width ＝.');
+});
+
+test('the suggestions open when the person enters the box, but not when the focus only returns to it', async () => {
+  const drawn = await withKey(<WriteBox />);
+  const box = field(drawn) as HTMLInputElement;
+  const isOpenAfter = async (change: () => unknown): Promise<boolean> => {
+    await act(async () => void change());
+    return box.getAttribute('aria-expanded') === 'true';
+  };
+  const fire = (type: string) => () => box.dispatchEvent(new FocusEvent(type, { bubbles: true }));
+  expect(await isOpenAfter(() => box.focus())).toBe(true);
+  // The person leaves the window, and returns.
+  expect([await isOpenAfter(fire('focusout')), await isOpenAfter(fire('focusin'))]).toEqual([false, false]);
+  // The page is hidden while it opens a link.
+  vi.spyOn(box, 'getClientRects').mockReturnValueOnce([] as unknown as DOMRectList);
+  expect([await isOpenAfter(() => box.blur()), await isOpenAfter(() => box.focus())]).toEqual([false, false]);
+  expect([await isOpenAfter(() => box.blur()), await isOpenAfter(() => box.focus())]).toEqual([false, true]);
 });
 
 test('the open suggestions follow the cluster', async () => {
