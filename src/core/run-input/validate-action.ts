@@ -3,7 +3,7 @@ import { checkOperation } from '../kv/limits.ts';
 import { isVoter, type NodeId } from '../raft/types.ts';
 import type { MembershipChange, RefusedChange } from '../raft/membership-change.ts';
 import { nodesIn } from '../raft/named-nodes.ts';
-import type { Action, DirectedLink } from '../run/action.ts';
+import { type Action, type DirectedLink, movedBy } from '../run/action.ts';
 import { describeBlockedMove } from '../run/region-actions.ts';
 import { describeUnknownRegion, type Regions, tableOf } from '../regions/regions.ts';
 import { CLIENTS } from '../run/links.ts';
@@ -66,7 +66,8 @@ function firstTwice(names: readonly NodeId[]): NodeId | undefined {
 
 /** Names the first node of an action that the cluster does not have, as a sentence. */
 export function unknownNode(action: Action, nodes: readonly NodeId[]): string | undefined {
-  const stranger = nodesOf(action).find((node) => node !== CLIENTS && !nodes.includes(node));
+  const named = [...nodesOf(action), ...(movedBy(action) ?? [])];
+  const stranger = named.find((node) => node !== CLIENTS && !nodes.includes(node));
   return stranger === undefined ? undefined : `${stranger} is not a node of this cluster: it has ${rangeOf(nodes)}.`;
 }
 

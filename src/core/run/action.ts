@@ -61,6 +61,11 @@ export function mayDuplicate({ duplication, replay }: LinkQuality): boolean {
   return duplication > 0 || replay !== undefined;
 }
 
+interface Gesture {
+  /** The nodes that a loop, a line or a drag takes away from their side. It changes no link, and only _Reconnect_ depends on it. */
+  readonly moved?: readonly NodeId[];
+}
+
 /** A change to one message that is in flight or waits. */
 export type MessageChange =
   | { readonly type: 'drop' }
@@ -141,11 +146,11 @@ export type Action =
   /** In `cut` and `heal`, one end of a link can be `clients`. */
   | { readonly type: 'cut'; readonly links: readonly DirectedLink[]; readonly region?: string }
   /** Ends cuts, clogs and flapping. */
-  | { readonly type: 'heal'; readonly links: readonly DirectedLink[] | undefined; readonly region?: string }
+  | ({ readonly type: 'heal'; readonly links: readonly DirectedLink[] | undefined; readonly region?: string } & Gesture)
   /** Cuts every link of the node, both ways. */
   | { readonly type: 'isolate'; readonly node: NodeId }
   /** Heals all cuts, then cuts every link between nodes that share no group. Nodes in no group form one more group. */
-  | { readonly type: 'split'; readonly groups: readonly (readonly NodeId[])[] }
+  | ({ readonly type: 'split'; readonly groups: readonly (readonly NodeId[])[] } & Gesture)
   | {
       readonly type: 'set-links';
       readonly links: readonly DirectedLink[] | undefined;
@@ -251,6 +256,16 @@ export function isByMachine(action: Action): boolean {
 export interface TimedAction {
   readonly atUs: number;
   readonly action: Action;
+}
+
+export function movedBy(action: Action): readonly NodeId[] | undefined {
+  return action.type === 'heal' || action.type === 'split' ? action.moved : undefined;
+}
+
+export function withoutMoved(action: Action): Action {
+  if (action.type !== 'heal' && action.type !== 'split') return action;
+  const { moved: _moved, ...rest } = action;
+  return rest;
 }
 
 export function startsWithCuts(action: Action): boolean {

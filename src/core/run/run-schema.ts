@@ -208,6 +208,10 @@ const nodeOrClients = v.pipe(text, v.regex(/^(n[1-9]\d{0,5}|clients)$/, 'must be
 const cutLinks = v.array(v.strictObject({ from: nodeOrClients, to: nodeOrClients }, object), list);
 const region = v.exactOptional(regionName);
 const nodes = v.array(node, list);
+export const movedSchema: v.ExactOptionalSchema<
+  v.GenericSchema<unknown, readonly string[]>,
+  undefined
+> = v.exactOptional(v.pipe(nodes, v.maxLength(MAX_NODES, mustHave(`at most ${MAX_NODES} nodes`))));
 const target = { key: text, node: v.exactOptional(node) };
 const writeTarget = { ...target, once: v.exactOptional(v.literal(true, 'must be true')) };
 
@@ -312,8 +316,8 @@ export const actionSchema: v.GenericSchema<unknown, Action> = v.variant(
     strictOf('move', { actor: nodeOrClients, region: regionName }),
     strictOf('set-regions', { regions: maybe(regionsSchema) }),
     strictOf('cut', { links: cutLinks, region }),
-    strictOf('heal', { links: maybe(cutLinks), region }),
-    strictOf('split', { groups }),
+    strictOf('heal', { links: maybe(cutLinks), region, moved: movedSchema }),
+    strictOf('split', { groups, moved: movedSchema }),
     strictOf('set-links', { links: maybe(links), quality: someQuality }),
     strictOf('clog', { links, forMs: numberWithin(0, MAX_DELAY_MS) }),
     strictOf('flap', { links, downMs: numberWithin(0, MAX_DELAY_MS), upMs: numberWithin(1, MAX_DELAY_MS) }),

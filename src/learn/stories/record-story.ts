@@ -2,7 +2,7 @@ import { stringify } from 'yaml';
 import { byteCount, countOf, listed, pluralize, splitFew } from '../../core/base/text.ts';
 import { describeAction } from '../../core/timeline/describe/describe-action.ts';
 import { describeOperation } from '../../core/timeline/describe/describe-message.ts';
-import type { TimedAction } from '../../core/run/action.ts';
+import { type TimedAction, withoutMoved } from '../../core/run/action.ts';
 import { defaultRunConfig, type Run } from '../../core/run/run.ts';
 import { MAX_NODES } from '../../core/run/run-schema.ts';
 import { isSameData } from '../../core/run/world.ts';
@@ -33,8 +33,12 @@ const HEADER = `# Replace the title, the summary and each "say" by your own word
 # Drop this file on the page to play it, or run: whitewater check FILE
 `;
 
-/** Writes a story file that has the same events as the run. Rejects with a {@link ClusterError} if the run is too long for one. */
-export async function recordStory(run: Run): Promise<{ readonly yaml: string; readonly steps: number }> {
+/**
+ * Writes a story file that has the same events as the run. It omits `moved`, because no command can say it, and a gesture would become
+ * a line of JSON. Rejects with a {@link ClusterError} if the run is too long for a story.
+ */
+export async function recordStory(given: Run): Promise<{ readonly yaml: string; readonly steps: number }> {
+  const run = { ...given, actions: given.actions.map(({ atUs, action }) => ({ atUs, action: withoutMoved(action) })) };
   const endUs = Math.max(run.untilUs, run.actions.at(-1)?.atUs ?? 0);
   if (endUs > MAX_WAIT_MS * 1_000) refuse('lasts more than an hour of virtual time');
   const recorder = new Recorder(run, endUs);

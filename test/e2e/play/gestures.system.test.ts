@@ -261,6 +261,7 @@ describe.each([
         ['n2', 'n5'],
         ['n1', 'n3', 'n4'],
       ],
+      moved: ['n5'],
     });
     await perform([await findCenter(page, 'n4'), await findFreeSpot()], 'Isolate n4');
     expect(await listSides()).toEqual(['n1 n3', 'n2 n5', 'n4']);

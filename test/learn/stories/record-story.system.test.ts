@@ -44,6 +44,14 @@ describe('A recorded story', () => {
     `);
   });
 
+  it('writes a gesture as a command, without the nodes that it has moved', async () => {
+    const split = '{"type":"split","groups":[["n1"],["n2"],["n3"]],"moved":["n2"]}';
+    const run = runOf(['wait 500ms', 'isolate 1', 'wait 100ms', `action ${split}`, 'wait 100ms']);
+    const { yaml } = await recordStory(run);
+    expect(yaml).toContain('split n1 | n2 | n3');
+    expect(yaml).not.toContain('moved');
+  });
+
   it('has an example that works without its comment signs', async () => {
     const story = parseStory((await recordStory(failover)).yaml.replaceAll('    # ', '    '));
     expect(story.steps[0]).toMatchObject({ ask: { answer: ['Yes'] }, point: [{ node: 'n1' }] });

@@ -1,3 +1,4 @@
+import type { NodeId } from '../../raft/types.ts';
 import type { Action } from '../../run/action.ts';
 
 /**
@@ -9,6 +10,8 @@ export interface CommandTag {
   readonly id: string;
   /** The action that the person asked for. */
   readonly action: Action;
+  /** The action's field `moved`. It travels here, because older nodes refuse an action with an unknown field. */
+  readonly moved?: readonly NodeId[];
   /** Set if the command is the switch _Slow motion_. */
   readonly slowMotion?: 'on' | 'off';
   /** Set if the action reverses an earlier one, for _Undo_. */

@@ -1,6 +1,6 @@
 import type { NodeId } from '../../raft/types.ts';
-import type { DirectedLink } from '../../run/action.ts';
-import { linkKey, linksBetween, sideOf } from '../../run/links.ts';
+import { type Action, type DirectedLink, movedBy } from '../../run/action.ts';
+import { isAlone, linkKey, linksBetween, sideOf } from '../../run/links.ts';
 import { changeWorld, type World } from '../../run/world.ts';
 import type { ActionEvent } from '../events/event.ts';
 
@@ -50,13 +50,16 @@ export function followIsolations(
   const { command } = event;
   const isChanged = before.cuts !== after.cuts;
   if (!isChanged && event.action.type !== 'start-node') return known;
+  const isLaterPart = known?.steps.some(({ commandId }) => commandId === command?.id) === true;
+  // A gesture is judged by the world before it, which only its first part sees.
+  if (isLaterPart && command?.moved !== undefined) return known;
   const isolations = known?.nodes.length ? { nodes: known.nodes, cuts: known.cuts } : { nodes: [], cuts: before.cuts };
   const next = changeIsolations(isolations, event, before);
   if (known === undefined) return next.nodes.length === 0 ? undefined : { ...next, steps: [] };
   const { steps } = known;
   if (command === undefined || !isChanged) return { ...known, ...next };
   if (command.isUndo !== true) {
-    if (steps.some(({ commandId }) => commandId === command.id)) return { ...next, steps };
+    if (isLaterPart) return { ...next, steps };
     const step = { commandId: command.id, worldCuts: before.cuts, isolations };
     return { ...next, steps: [...steps, step].slice(-MAX_STEPS) };
   }
@@ -70,6 +73,8 @@ export function followIsolations(
 /** A real cluster carries out a command in parts. Each part names the whole command, so the later ones change nothing here. */
 function changeIsolations(known: Isolations, event: ActionEvent, world: World): Isolations {
   const action = event.command?.action ?? event.action;
+  const moved = event.command?.moved ?? movedBy(action);
+  if (moved !== undefined && !isReturn(known, world, action, moved)) return moveAway(known, world, action, moved);
   switch (action.type) {
     case 'isolate':
       if (event.isInitial === true) return noIsolations;
@@ -105,10 +110,7 @@ function withCuts(known: Isolations, links: readonly DirectedLink[]): Isolations
 function heal(known: Isolations, world: World, links: readonly DirectedLink[]): Isolations {
   const healed = new Set(links.map(keyOf));
   const touched = known.nodes.filter((node) => links.some(({ from, to }) => from === node || to === node));
-  const returned = touched.filter((node) => {
-    const own = listOwnCuts(known, world, node);
-    return own.length === healed.size && own.every((link) => healed.has(keyOf(link)));
-  });
+  const returned = touched.filter((node) => isTakenBack(known, world, node, healed));
   const rest = touched.flatMap((node) => (returned.includes(node) ? [] : linksBetween(node, world.nodes)));
   return {
     nodes: known.nodes.filter((node) => !touched.includes(node)),
@@ -116,11 +118,41 @@ function heal(known: Isolations, world: World, links: readonly DirectedLink[]): 
   };
 }
 
+function isTakenBack(known: Isolations, world: World, node: NodeId, healed: ReadonlySet<string>): boolean {
+  const own = listOwnCuts(known, world, node);
+  return own.length === healed.size && own.every((link) => healed.has(keyOf(link)));
+}
+
+/** A drag that does exactly the same as _Reconnect_ takes no node away, so the other isolated nodes keep their links to that node. */
+function isReturn(known: Isolations, world: World, action: Action, moved: readonly NodeId[]): boolean {
+  if (action.type !== 'heal' || !moved.every((id) => isAlone(world, id))) return false;
+  const healed = new Set(action.links?.map(keyOf));
+  return known.nodes.some((node) => isTakenBack(known, world, node, healed));
+}
+
+/**
+ * The groups of a gesture do not tell where an isolated node belongs: on the side n4 n5, a loop around n4 and a loop around n5 give the
+ * same groups. `moved` tells it. A node that is still alone stays isolated, keeps its earlier cuts, and loses its links to the moved
+ * nodes. It also loses those to each node whose isolation the gesture ends, because that node is now on the side of a moved one. So
+ * its return joins no nodes that the gesture has parted. All other links are as the gesture leaves them.
+ */
+function moveAway(known: Isolations, world: World, action: Action, moved: readonly NodeId[]): Isolations {
+  const after = changeWorld(world, action, 0);
+  const nodes = known.nodes.filter((node) => isAlone(after, node));
+  const gone = [...moved, ...known.nodes.filter((node) => !nodes.includes(node))];
+  const covered = new Set(nodes.flatMap((node) => linksBetween(node, world.nodes)).map(keyOf));
+  const cuts = new Set([...after.cuts].filter((key) => !covered.has(key) || known.cuts.has(key)));
+  return withCuts(
+    { nodes, cuts },
+    nodes.flatMap((node) => linksBetween(node, gone)),
+  );
+}
+
 /** Without its isolation, a node would reach a new node that starts on its side. A new node that does reach it ends that isolation. */
 function addNode(known: Isolations, world: World, added: NodeId, cutFrom: readonly NodeId[]): Isolations {
   const nodes = known.nodes.filter((node) => cutFrom.includes(node));
   const ended = known.nodes.flatMap((node) => (nodes.includes(node) ? [] : linksBetween(node, world.nodes)));
-  const network = { nodes: world.nodes, cuts: known.cuts };
+  const network = { nodes: world.nodes, cuts: withCuts(known, ended).cuts };
   const reached = new Set(world.nodes.flatMap((id) => (cutFrom.includes(id) ? [] : sideOf(network, id))));
   const apart = cutFrom.filter((id) => !nodes.includes(id) || !reached.has(id));
   return { ...withCuts(known, [...ended, ...linksBetween(added, apart)]), nodes };

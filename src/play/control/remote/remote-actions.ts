@@ -1,6 +1,6 @@
 import { NOT_BY_HAND } from '../../../core/run-input/not-by-hand.ts';
 import type { NodeId } from '../../../core/raft/types.ts';
-import { type Action, isProcessAction, startsWithCuts } from '../../../core/run/action.ts';
+import { type Action, isProcessAction, movedBy, startsWithCuts, withoutMoved } from '../../../core/run/action.ts';
 import { CLIENTS } from '../../../core/run/links.ts';
 import type { World } from '../../../core/run/world.ts';
 import { ClusterError } from '../cluster-error.ts';
@@ -96,7 +96,13 @@ export class RemoteActionDispatcher {
     commandId: string = createNonce(),
     isUndo = false,
   ): Promise<void> {
-    const command: CommandTag = { id: commandId, action, ...(isUndo && { isUndo }) };
+    const moved = movedBy(action);
+    const command: CommandTag = {
+      id: commandId,
+      action: withoutMoved(action),
+      ...(moved && { moved }),
+      ...(isUndo && { isUndo }),
+    };
     if (isProcessAction(action) || action.type === 'start-node') return this.#controlProcess(action, command);
     switch (action.type) {
       case 'time-out-now':

@@ -18,6 +18,8 @@ const reasons: Record<string, string> = {
   'action.set-regions.regions': 'It only sets latencies, as `config.regions` and `move` do.',
   'action.kill.reason': 'It changes only the words for the kill.',
   'action.start-node.cutFrom': 'It only cuts links, as `cut` does.',
+  'action.split.moved': 'Only the button Reconnect depends on it.',
+  'action.heal.moved': 'Only the button Reconnect depends on it.',
   'action.crash': 'The simulator adds it when a drawn disk fails.',
 };
 

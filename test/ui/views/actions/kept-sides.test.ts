@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { assert, expect, it } from 'vitest';
-import type { Action } from '../../../../src/core/run/action.ts';
+import { type Action, withoutMoved } from '../../../../src/core/run/action.ts';
 import { isAlone, sideOf, sidesOf } from '../../../../src/core/run/links.ts';
 import { defaultRunConfig } from '../../../../src/core/run/run.ts';
 import { nextNode, nodeIds, type World, worldAfter } from '../../../../src/core/run/world.ts';
@@ -56,7 +56,7 @@ it('Add and Reconnect join no two sides of a partition, apart from the reconnect
         const joined = world.nodes.filter((id) => id !== moved && side.includes(id));
         expect(joined).not.toEqual([]);
         if (sidesOf(before).length > 2) {
-          expect([item.action]).toEqual(joinSide(before, moved, joined));
+          expect([item.action]).toEqual(joinSide(before, moved, joined).map(withoutMoved));
           counts.reconnections += 1;
         }
       }

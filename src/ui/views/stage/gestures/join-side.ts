@@ -3,6 +3,7 @@ import type { Action } from '../../../../core/run/action.ts';
 import { linksBetween, sidesOf } from '../../../../core/run/links.ts';
 import { changeWorld, type World, worldAfter } from '../../../../core/run/world.ts';
 import { orderSides } from '../../side-order.ts';
+import { nameMoved } from '../name-moved.ts';
 
 /**
  * Returns the actions that take a node from its side of a partition to that of `others`. They change only the node's own links.
@@ -13,7 +14,8 @@ import { orderSides } from '../../side-order.ts';
 export function joinSide(world: World, node: NodeId, others: readonly NodeId[]): readonly Action[] {
   const sides = sidesOf(world);
   const left = sides.find((side) => side.includes(node))?.filter((id) => id !== node) ?? [];
-  const heal: Action = { type: 'heal', links: linksBetween(node, others) };
+  const gesture = nameMoved(world, [node]);
+  const heal: Action = { type: 'heal', links: linksBetween(node, others), ...gesture };
   if (left.length === 0) {
     const { cuts, clogs, flaps } = changeWorld(world, heal, 0);
     const isAll = cuts.size + Object.keys(clogs).length + Object.keys(flaps).length === 0;
@@ -23,7 +25,7 @@ export function joinSide(world: World, node: NodeId, others: readonly NodeId[]):
   const groups = sides.map((side) =>
     side.some((id) => others.includes(id)) ? [...side, node] : side.filter((id) => id !== node),
   );
-  const split: Action = { type: 'split', groups: orderSides(world.nodes, groups) };
+  const split: Action = { type: 'split', groups: orderSides(world.nodes, groups), ...gesture };
   const [exact, simple] = [worldAfter(world, [heal, cut]).cuts, worldAfter(world, [split]).cuts];
   return exact.size === simple.size && [...exact].every((key) => simple.has(key)) ? [split] : [heal, cut];
 }

@@ -47,6 +47,21 @@ it('a page follows the heal of a node that is down, and does not cut it off agai
   expect(room.listCuts()).toEqual([]);
 });
 
+it('every page learns the moved nodes of a gesture, although no action names them', async () => {
+  const [a, b] = [await open('a'), await open('b')];
+  await act(a, isolate('n1'));
+  const split: Action = { type: 'split', groups: [['n1'], ['n2'], ['n3']] };
+  await Promise.all([a.act({ ...split, moved: ['n2'] }, 'loop'), pass(300)]);
+  for (const { events } of [a, b]) {
+    const tags = events.flatMap(({ event }) =>
+      event.type === 'action' && event.command?.id === 'loop' ? event.command : [],
+    );
+    const tag = { id: 'loop', action: split, moved: ['n2'] };
+    expect(tags).toEqual([tag, tag]);
+  }
+  expect(onSend.mock.calls.filter(([, action]) => 'moved' in action)).toEqual([]);
+});
+
 it('a page that slept through a heal does not cut the links of a tab again', async () => {
   const [phone, sleeper] = [await open('phone'), await open('a')];
   await act(phone, isolate(TAB));
