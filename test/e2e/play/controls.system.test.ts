@@ -205,6 +205,17 @@ it('a line that starts with a shortcut writes nothing, says so, and leads to the
   await findBox(page).fill('');
 });
 
+it('a line that starts with a comma is written in the present when it is typed again', async () => {
+  const page = await openPaused();
+  await clickNode(page, 'n2');
+  await page.keyboard.type(',a=1\n');
+  await page.getByText('the playhead is back where it was').first().waitFor();
+  await findButton(page, 'Back to live').waitFor({ state: 'detached' });
+  const { nowUs } = (await getStatus(page)).clock;
+  await page.keyboard.type(',a=1\n');
+  await expect.poll(async () => (await getRun(page)).actions.map(({ atUs }) => atUs)).toEqual([nowUs]);
+});
+
 it('the keyboard goes from Partition to the nodes and on to Heal, which keeps its place', async () => {
   const page = await openPaused();
   const cutOffNext = async (heal: string) => {
