@@ -169,6 +169,31 @@ it('keeps measured and typed settings over a reload in the lab and in Play', asy
   await expectKept();
 });
 
+it('keeps entered values over a look at Regions, and over Back and Forward', async () => {
+  const { page } = await openPausedPlayground({ path: '?lab=timeouts&nodes=7#/lab' });
+  const findField = (name: string) => page.getByRole('spinbutton', { name });
+  const expectValue = (name: string, value: string) => expect.poll(() => findField(name).inputValue()).toBe(value);
+  for (const name of ['Play', 'Lab']) await page.getByRole('link', { name, exact: true }).click();
+  for (const name of ['Nodes', 'Disk sync']) await findField(name).fill('3');
+  await page.getByRole('button', { name: 'Measure', exact: true }).click();
+  for (const name of ['Regions', 'Election timeout']) {
+    await page.getByRole('radio', { name }).click();
+    await page.getByRole('radio', { name, checked: true }).waitFor();
+  }
+  await expectValue('Disk sync', '3');
+  await findField('Own heartbeat').fill('33');
+  for (const [go, nodes] of [
+    ['goBack', '7'],
+    ['goForward', '3'],
+  ] as const) {
+    await page[go]();
+    await page.locator('.lab').waitFor({ state: 'detached' });
+    await page[go]();
+    await expectValue('Nodes', nodes);
+  }
+  await expectValue('Own heartbeat', '33');
+});
+
 it('shows the first plot with its axis on a phone, a tablet and a laptop', async () => {
   const phone = { width: 390, height: 664 };
   const { page } = await openPausedPlayground({ path: '#/lab', viewport: phone });

@@ -6,16 +6,8 @@ import { Button } from '../../widgets/button.tsx';
 import { NumberField } from '../../widgets/number-field.tsx';
 import { Translatable } from '../../widgets/translatable.tsx';
 import { MAX_NODES } from './lab-address.ts';
-import {
-  dropMeasured,
-  fillForm,
-  isEdited,
-  type LabDraft,
-  listFields,
-  type NumberFieldName,
-  readForm,
-} from './lab-draft.ts';
-import { labMemoryStore, rememberLab } from './lab-memory.ts';
+import { fillForm, isEdited, type LabDraft, listFields, type NumberFieldName, readForm } from './lab-draft.ts';
+import { editDraft, reduceDraft } from './lab-memory.ts';
 import { LabRegionsFields } from './lab-regions-fields.tsx';
 import { type LabSession, startExperiment, stopExperiment } from './lab-session.ts';
 import { startOnMap } from './start-on-map.ts';
@@ -41,8 +33,7 @@ export function LabForm({ session, draft }: { readonly session: LabSession; read
   const measure = useRef<HTMLButtonElement>(null);
   // New settings replace a running measurement in one step.
   const offersStop = isRunning && !isEdited(session, draft);
-  const edit = (change: LabDraft): void =>
-    rememberLab({ draft: dropMeasured({ ...labMemoryStore.getState().draft, ...change }, session.settings) });
+  const edit = (change: LabDraft): void => editDraft(change, session.settings);
   const type = ({ target }: SyntheticEvent): void => {
     if (!(target instanceof HTMLInputElement) || target.type !== 'number') return;
     edit({ [target.name]: target.value === '' ? null : Number(target.value) });
@@ -52,7 +43,7 @@ export function LabForm({ session, draft }: { readonly session: LabSession; read
     const read = readForm(session, draft);
     setRangeError('error' in read ? read.error : undefined);
     if ('error' in read) return undefined;
-    rememberLab({ draft: read.rest });
+    reduceDraft(draft, read.rest);
     startExperiment(name, read.settings);
     return read.settings;
   };

@@ -2,20 +2,14 @@ import { useEffect, useEffectEvent } from 'react';
 import { useStore } from 'zustand';
 import { createStore } from 'zustand/vanilla';
 import { findOwnError, findOwnWarnings } from '../../../lab/conditions.ts';
-import {
-  type ExperimentName,
-  experimentNames,
-  experiments,
-  settingsOf,
-  withRegions,
-} from '../../../lab/experiments.ts';
-import type { LabSettings } from '../../../lab/lab-case.ts';
+import { type ExperimentName, experimentNames, experiments } from '../../../lab/experiments.ts';
 import type { Regions } from '../../../core/regions/regions.ts';
 import { usePlaygroundStore } from '../../state/hooks.ts';
 import { Page } from '../../widgets/page-layout.tsx';
 import { Segmented } from '../../widgets/segmented.tsx';
 import { Select } from '../../widgets/select.tsx';
 import { useMedia } from '../../widgets/use-media.ts';
+import { settingsFor } from './entered-values.ts';
 import { experimentIn, labAddress } from './lab-address.ts';
 import { isEdited } from './lab-draft.ts';
 import { LabForm } from './lab-form.tsx';
@@ -37,6 +31,7 @@ const entryStore = createStore<number>()(() => 0);
 export function LabPage() {
   const session = useStore(labStore, (state) => state.session);
   const draft = useStore(labMemoryStore, (memory) => memory.draft);
+  const entered = useStore(labMemoryStore, (memory) => memory.entered);
   const isOutdated = session !== undefined && isEdited(session, draft);
   const onMap = useMapRegions();
   const Chooser = useMedia('(--tablet)') ? Select : Segmented;
@@ -60,7 +55,9 @@ export function LabPage() {
             label="Experiment"
             choices={experimentNames.map((value) => ({ value, label: experiments[value].title }))}
             value={session.name}
-            onChange={(name: ExperimentName) => startExperiment(name, settingsFor(name, session, onMap))}
+            onChange={(name: ExperimentName) =>
+              startExperiment(name, settingsFor(name, session.settings, entered, onMap))
+            }
           />
           <LabForm key={`${session.name} ${entries}`} session={session} draft={draft} />
           <LabShareDialog session={session} />
@@ -113,20 +110,5 @@ function Outcome({ session }: { readonly session: LabSession }) {
         </>
       )}
     </div>
-  );
-}
-
-/** Keeps what the person has set, but not the defaults of the last experiment. */
-function settingsFor(
-  name: ExperimentName,
-  { name: last, settings }: LabSession,
-  onMap: Regions | undefined,
-): LabSettings {
-  const [before, defaults] = [settingsOf(last), settingsOf(name)];
-  const keep = <Field extends keyof LabSettings>(field: Field): LabSettings[Field] =>
-    settings[field] === before[field] ? defaults[field] : settings[field];
-  return withRegions(
-    { ...settings, nodes: keep('nodes'), latencyMs: keep('latencyMs'), syncMs: keep('syncMs') },
-    name === 'regions' ? (settings.regions ?? onMap ?? defaults.regions) : keep('regions'),
   );
 }
