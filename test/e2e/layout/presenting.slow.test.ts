@@ -7,9 +7,11 @@ import {
   getStatus,
   openPausedPlayground,
   openPlayground,
+  playUntil,
   runCommand,
   waitForStatus,
 } from '../support/playground.ts';
+import { settle } from '../support/screen-checks.ts';
 
 const viewport = { width: 1280, height: 720 };
 
@@ -107,4 +109,39 @@ it('keeps the buttons of the clock in their row while a moment of the past is co
   // The page shows this bar only for as long as the computation takes.
   await page.locator('.clock-state > span').evaluate((phrase) => phrase.after(document.createElement('progress')));
   expect(await page.locator('.clock-bar').evaluate((bar) => bar.scrollWidth - bar.clientWidth)).toBe(0);
+});
+
+/** Lists the buttons and texts of the clock that reach into their neighbour, or out of the row. */
+function listCrowded(page: Page): Promise<readonly string[]> {
+  return page.locator('.clock-bar').evaluate((bar) => {
+    const parts = [...bar.querySelectorAll('.button, .clock-time')].filter((part) => part.checkVisibility());
+    const edges = [
+      ...parts.slice(1).map((part) => part.getBoundingClientRect().left),
+      bar.getBoundingClientRect().right,
+    ];
+    return parts
+      .filter((part, at) => part.getBoundingClientRect().right > (edges[at] ?? 0) + 1)
+      .map((part) => part.ariaLabel ?? part.textContent);
+  });
+}
+
+it.each(['?present', ''])('keeps the buttons of the clock apart and in their row by hand, at “%s”', async (path) => {
+  const { page } = await openPausedPlayground({ viewport, path });
+  const expectRoom = async (button: string): Promise<void> => {
+    await page.setViewportSize({ width: 1920, height: 800 });
+    await page.locator('.clock-bar').getByRole('button', { name: button }).waitFor();
+    for (const width of [1920, 1728, 1600, 1536, 1440, 1366, 1280, 1152, 1024, 960, 900]) {
+      await page.setViewportSize({ width, height: width === 1024 ? 768 : 800 });
+      await settle(page);
+      expect.soft(await listCrowded(page), `${button} at ${width}`).toEqual([]);
+    }
+  };
+  await playUntil(page, ({ leader }) => leader !== undefined, 'a node leads');
+  await runCommand(page, 'by-hand on');
+  await runCommand(page, 'x=5');
+  await expectRoom('Drop all');
+  await page.getByRole('button', { name: 'Deliver all' }).first().click();
+  await expectRoom('Send a heartbeat');
+  await page.keyboard.press(',');
+  await expectRoom('Back to live');
 });
