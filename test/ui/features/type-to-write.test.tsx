@@ -15,7 +15,7 @@ function Keys() {
   return (
     <>
       <input ref={input} />
-      <div role="slider" aria-valuenow={0} />
+      <div role="slider" aria-label="Playhead" aria-valuenow={0} />
       <div className="node-toolbar" />
     </>
   );
@@ -32,7 +32,7 @@ async function open(selector = 'body') {
     store,
     actions,
     /** A number is a pause in milliseconds. */
-    async press(...keys: readonly (string | number)[]): Promise<void> {
+    press: async (...keys: readonly (string | number)[]): Promise<void> => {
       for (const key of keys) {
         if (typeof key === 'number') {
           nowMs += key;
