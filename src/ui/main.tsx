@@ -45,7 +45,7 @@ import {
   type TabView,
 } from './state/tab-view.ts';
 import { noteInvitation } from './state/link-base.ts';
-import { hasLostLinkJournal, takeIsBesideOtherTab } from '../play/control/workers/node-database.ts';
+import { hasLostLinkJournal, takeOccupiedSlot } from '../play/control/workers/node-database.ts';
 import { SLOW_STORAGE, waitFor } from '../play/control/browser/wait.ts';
 
 // In a browser that is too old, a sentence has replaced it. The address then stays whole, so that another browser can open it.
@@ -85,6 +85,11 @@ function offerStartOver(): void {
 /** The addresses that ask for a run. */
 const NAMES_RUN = /^#(?:run|rule|file|story)=/;
 
+const WHEREABOUTS = {
+  first: 'Your other cluster is in another tab.',
+  earlier: 'Your earlier one is in another tab, or under Runs if that tab has replaced it.',
+};
+
 interface StartOptions {
   readonly real?: AttachedCluster;
   /** Set for a run that is not the page's own cluster. */
@@ -107,8 +112,8 @@ function start(control: ClusterControl, options: StartOptions = {}): WiredPlaygr
         // The cluster has reported why.
         () => false,
       );
-      if (!hasStarted || placeInAddress() !== 'play' || !takeIsBesideOtherTab()) return;
-      notify('info', 'Each tab has its own cluster. Your other cluster is in another tab.');
+      const occupied = hasStarted && placeInAddress() === 'play' ? takeOccupiedSlot() : undefined;
+      if (occupied !== undefined) notify('info', `Each tab has its own cluster. ${WHEREABOUTS[occupied]}`);
     });
   };
   const { real, view } = options;

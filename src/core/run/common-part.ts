@@ -1,3 +1,4 @@
+import { isByMachine } from './action.ts';
 import type { Run } from './run.ts';
 import { isSameData } from './world.ts';
 
@@ -17,4 +18,14 @@ export function commonPart(
   while (isShared(actions)) actions += 1;
   const nextUs = [one, other].map((run) => Math.min(run.untilUs, run.actions[actions]?.atUs ?? Infinity));
   return { actions, untilUs: Math.min(...nextUs) };
+}
+
+/** True if `whole` has all that people did in `part`, at the same moments. Their ends, and failures of the machine, do not count. */
+export function hasAllActionsOf(whole: Played, part: Played): boolean {
+  const byPeople = (run: Played): Played => ({
+    ...run,
+    actions: run.actions.filter(({ action }) => !isByMachine(action)),
+  });
+  const wanted = byPeople(part);
+  return commonPart(byPeople(whole), wanted)?.actions === wanted.actions.length;
 }

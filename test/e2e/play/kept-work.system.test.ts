@@ -197,8 +197,8 @@ it('Runs has the cluster of a closed second tab, and not again after its deletio
   await third.page.close();
   // Without a screen, the browser does not move the focus. The lock of the closed tab can last a moment.
   const returnAndList = () => page.evaluate(() => dispatchEvent(new Event('focus'))).then(() => listSavedValues(page));
-  await expect.poll(returnAndList).toContain('Bergen');
-  await openSaved(page, /Oslo/);
+  await expect.poll(returnAndList).toEqual(['Bergen']);
+  await openSaved(page, /Bergen/);
   await page.evaluate(() => whitewater.play());
   await expect.poll(() => readCity(page)).toBe('Bergen');
 });

@@ -36,6 +36,7 @@ export const webStorage = {
   startsAnew: session('whitewater/starts-anew'),
   savedRun: (slot: string): StoredItem => local(`whitewater.saved-run/${slot}`),
   savedSlot: (slot: string): StoredItem => local(`whitewater.saved-slot/${slot}`),
+  deletedRun: (slot: string): StoredItem => local(`whitewater.deleted-run/${slot}`),
   view: session('whitewater.view'),
   playing: session('whitewater.playing'),
   chosenSpeed: session('whitewater.chosen-speed'),

@@ -36,7 +36,7 @@ export function readFreeSlot(slot: string, keep: (run: Run) => Promise<void>): P
 }
 
 /** With the rest of a replay that was in progress. */
-function wholeRunOf(saved: SavedRun): Run {
+export function wholeRunOf(saved: SavedRun): Run {
   const { recording } = continueReplay(saved, { actions: saved.run.actions, powerReturn: undefined });
   const { actions, untilUs } = (saved.hasNoDatabases === true ? saved.recording : undefined) ?? recording;
   return {

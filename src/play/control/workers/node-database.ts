@@ -55,13 +55,22 @@ const taken = new Map<SlotKind, Promise<string>>();
 /** The slots that this page has, by kind. */
 export const slotsOfPage = new Map<SlotKind, string>();
 
-let isBesideOtherTab = false;
+/** The slot that an open tab has: the `first` of this browser, or the `earlier` one of this tab, which was left or copied. */
+type OccupiedSlot = 'first' | 'earlier';
 
-/** Returns true, once, if this tab is new and an open tab has the first cluster of this browser. */
-export function takeIsBesideOtherTab(): boolean {
-  const wasBeside = isBesideOtherTab;
-  isBesideOtherTab = false;
-  return wasBeside;
+let occupiedSlot: OccupiedSlot | undefined;
+let isSlotNew = false;
+
+/** Returns, once, the slot that this page would have taken if it were free. */
+export function takeOccupiedSlot(): OccupiedSlot | undefined {
+  const occupied = occupiedSlot;
+  occupiedSlot = undefined;
+  return occupied;
+}
+
+/** True if the slot of the page's own cluster is not the one that this tab had before a reload. */
+export function isSlotNewToTab(): boolean {
+  return isSlotNew;
 }
 
 /**
@@ -110,8 +119,12 @@ async function findSlot(kind: SlotKind): Promise<string> {
     const slot = `${kind}-${number}`;
     if ((await take(slot)) === undefined) continue;
     webStorage.slot(kind).write(slot);
-    if (kind === 'slot') isBesideOtherTab = number > 1;
-    else noteUse(slot, false);
+    if (kind === 'link') noteUse(slot, false);
+    else if (slot !== own) {
+      isSlotNew = true;
+      if (own !== undefined) occupiedSlot = 'earlier';
+      else if (number > 1) occupiedSlot = 'first';
+    }
     return slot;
   }
   throw new ClusterError(`${MAX_SLOTS} playgrounds are open already: close one of them.`);

@@ -7,7 +7,7 @@ import { describeRoom, describeStorageFailure, isQuotaError } from '../browser/s
 import { ClusterError } from '../cluster-error.ts';
 import { ChunkLoadError, loadChunk } from '../load-chunk.ts';
 import { webStorage } from '../browser/stored-names.ts';
-import { claimCluster, deleteDatabase, type SlotKind, takeSlot } from './node-database.ts';
+import { claimCluster, deleteDatabase, isSlotNewToTab, type SlotKind, takeSlot } from './node-database.ts';
 import type { SharedDisks } from './shared-disks.ts';
 
 const BLOCKED = 'This browser blocks storage, so a reload loses your cluster and your saved runs.';
@@ -44,7 +44,12 @@ export class PageStorage {
   /** Resolves to the slot of a journal, or to undefined if the page stores nothing. The first call starts the decision. */
   async takeSlot(kind: SlotKind): Promise<string | undefined> {
     this.#decided ??= this.#decide(kind);
-    return (await this.#decided) === undefined ? takeSlot(kind) : undefined;
+    if ((await this.#decided) !== undefined) return undefined;
+    const slot = await takeSlot(kind);
+    if (webStorage.deletedRun(slot).read() !== undefined) {
+      await (await loadChunk(import('./deleted-cluster.ts'))).settleDeletion(slot, isSlotNewToTab());
+    }
+    return slot;
   }
 
   /** Waits for the decision. Only the first caller gets the sentence about a page that stores nothing, or about a run that was given up. */

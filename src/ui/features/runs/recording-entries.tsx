@@ -7,6 +7,8 @@ import type { ListedRecording, RecordingList } from '../../../play/control/remot
 import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks.ts';
 import { loadRecordings, type useRecordings } from '../../state/use-recordings.ts';
 import { Button, IconButton } from '../../widgets/button.tsx';
+import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
+import { DeletedNote } from './deleted-note.tsx';
 import { describeRecording, nameRecording } from './entry-facts.ts';
 import { findShownRecording, showRecording } from './show-recording.ts';
 
@@ -16,7 +18,11 @@ export function RecordingEntries({ recordings, unreadable, problem, refresh }: R
   const shownId = usePlayground(findShownRecording);
   const [failure, setFailure] = useState<string>();
   const [openingId, setOpeningId] = useState<string>();
-  const [deleted, setDeleted] = useState<{ readonly sentence: string; readonly restore: () => Promise<void> }>();
+  const [deleted, setDeleted] = useState<{
+    readonly id: string;
+    readonly sentence: string;
+    readonly restore: () => Promise<void>;
+  }>();
   const change = (work: (list: RecordingList) => Promise<unknown>): Promise<void> => {
     setFailure(undefined);
     return loadRecordings()
@@ -38,7 +44,7 @@ export function RecordingEntries({ recordings, unreadable, problem, refresh }: R
       // If one fails, those before it can still be undone.
       for (const id of ids) {
         restores.push(await list.delete(id));
-        setDeleted({ sentence: tell(restores.length), restore });
+        setDeleted({ id, sentence: tell(restores.length), restore });
       }
     });
   const tellUnreadable = (count: number): string =>
@@ -51,12 +57,11 @@ export function RecordingEntries({ recordings, unreadable, problem, refresh }: R
         </p>
       )}
       {deleted !== undefined && (
-        <p role="status">
-          {`${deleted.sentence} `}
-          <Button look="link" onClick={() => void change(() => deleted.restore().then(() => setDeleted(undefined)))}>
-            Undo
-          </Button>
-        </p>
+        <DeletedNote
+          key={deleted.id}
+          sentence={deleted.sentence}
+          onUndo={() => void change(() => deleted.restore().then(() => setDeleted(undefined)))}
+        />
       )}
       {recordings.length > 0 && (
         <ul className="run-tree">
@@ -102,7 +107,11 @@ function RecordingRow({ recording, isShown, isOpening, onOpen, onDelete }: Recor
       </div>
       <div className="run-buttons">
         {!isShown && (
-          <Button disabled={isOpening} onClick={() => onOpen(false)}>
+          <Button
+            aria-label={`${isOpening ? 'Opening' : 'Open'} “${name}”`}
+            disabled={isOpening}
+            onClick={() => onOpen(false)}
+          >
             {isOpening ? 'Opening…' : 'Open'}
           </Button>
         )}
@@ -111,7 +120,7 @@ function RecordingRow({ recording, isShown, isOpening, onOpen, onDelete }: Recor
             <IconButton icon={Ellipsis} label={`More for “${name}”`} />
           </DropdownMenu.Trigger>
           <DropdownMenu.Portal>
-            <DropdownMenu.Content className="menu" align="end" collisionPadding={8}>
+            <DropdownMenu.Content className="menu" align="end" collisionPadding={8} onCloseAutoFocus={keepMovedFocus}>
               <DropdownMenu.Item className="menu-item" onSelect={() => onOpen(true)}>
                 <span className="menu-item-label">Export</span>
               </DropdownMenu.Item>

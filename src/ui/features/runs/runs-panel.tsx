@@ -1,6 +1,7 @@
 import { Columns2, Ellipsis, GitBranch } from 'lucide-react';
 import { DropdownMenu } from 'radix-ui';
-import { type ReactNode, useCallback, useEffect, useState } from 'react';
+import { type ReactNode, useCallback, useEffect, useRef, useState } from 'react';
+import { flushSync } from 'react-dom';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import { NO_PROGRAM_RUN } from '../../../exam/browser/program-limits.ts';
 import type { ListedRun } from '../../../play/control/run/run-list.ts';
@@ -9,11 +10,15 @@ import { useActions, usePlayground, usePlaygroundStore } from '../../state/hooks
 import { lazyPart } from '../../state/lazy-part.tsx';
 import { openSavedRun } from '../../state/runs/open-saved.ts';
 import { savedRunsOf, type SavedRuns } from '../../state/runs/saved-runs.ts';
+import { deleteEntry } from '../../state/runs/slot-runs.ts';
 import { momentOf, pluralize } from '../../../core/base/text.ts';
 import { errorMessage } from '../../../core/base/errors.ts';
+import { keepMovedFocus } from '../../widgets/keep-moved-focus.ts';
+import { useKeptFocus } from '../../widgets/use-kept-focus.ts';
 import { useReturnCount } from '../../widgets/use-return-count.ts';
 import { hasRun } from '../../../play/control/clock-status.ts';
 import { useRecordings } from '../../state/use-recordings.ts';
+import { DeletedNote } from './deleted-note.tsx';
 import { shownDate, shownSize } from './entry-facts.ts';
 import { RecordingEntries } from './recording-entries.tsx';
 import './runs.css';
@@ -29,6 +34,7 @@ export function RunsPanel() {
   const recorded = useRecordings();
   const [deleted, setDeleted] = useState<ListedRun>();
   const [compared, setCompared] = useState<readonly [string, string]>();
+  const keptFocus = useKeptFocus();
   const runs = read?.runs ?? [];
   const damaged = read?.damaged ?? [];
   const row = (run: ListedRun): ReactNode => (
@@ -36,7 +42,7 @@ export function RunsPanel() {
       run={run}
       isPresent={run.id === presentId}
       change={change}
-      onDeleted={() => setDeleted(run)}
+      onDelete={() => change(async () => setDeleted(await deleteEntry(saved.list, run)))}
       counterpart={counterpartOf(run, runs, presentId)}
       onCompare={(pair) => {
         // The present run may have come further.
@@ -49,25 +55,24 @@ export function RunsPanel() {
   );
   return (
     <section className="panel runs" aria-label="Saved runs">
-      <div className="runs-scroll">
+      <div className="runs-scroll" {...keptFocus}>
         {problem !== undefined && (
           <p className="runs-problem" role="alert">
             {problem}
           </p>
         )}
         {deleted !== undefined && (
-          <p role="status">
-            {`“${deleted.name}” is deleted. `}
-            <Button
-              look="link"
-              onClick={() => {
-                setDeleted(undefined);
-                change(() => saved.list.restore(deleted));
-              }}
-            >
-              Undo
-            </Button>
-          </p>
+          <DeletedNote
+            key={deleted.id}
+            sentence={`“${deleted.name}” is deleted.`}
+            onUndo={() =>
+              change(async () => {
+                // If that fails, the note still has the only copy of the run.
+                await saved.list.restore(deleted);
+                setDeleted((shown) => (shown === deleted ? undefined : shown));
+              })
+            }
+          />
         )}
         <RecordingEntries {...recorded} />
         <RunTree runs={runs} row={row} />
@@ -183,16 +188,17 @@ interface RunRowProps {
   readonly run: ListedRun;
   readonly isPresent: boolean;
   readonly change: (work: () => Promise<unknown>) => void;
-  readonly onDeleted: () => void;
+  readonly onDelete: () => void;
   readonly counterpart: string | undefined;
   readonly onCompare: (runs: readonly [string, string]) => void;
 }
 
-function RunRow({ run, isPresent, change, onDeleted, counterpart, onCompare }: RunRowProps) {
+function RunRow({ run, isPresent, change, onDelete, counterpart, onCompare }: RunRowProps) {
   const store = usePlaygroundStore();
   const actions = useActions();
   const saved = savedRunsOf(store, actions);
   const [isRenaming, setRenaming] = useState(false);
+  const menuButton = useRef<HTMLButtonElement>(null);
   const { id, name, parent } = run;
   const end = momentOf(run.run.untilUs, 3);
   // The name of an attempt has its moves, and its run also has the actions of the challenge's start.
@@ -214,8 +220,12 @@ function RunRow({ run, isPresent, change, onDeleted, counterpart, onCompare }: R
             ref={selectText}
             onBlur={({ target }) => rename(target.value)}
             onKeyDown={(event) => {
-              if (event.key === 'Enter') rename(event.currentTarget.value);
-              if (event.key === 'Escape') setRenaming(false);
+              if (event.key !== 'Enter' && event.key !== 'Escape') return;
+              // The key must not press the button that takes the focus.
+              if (event.key === 'Enter') event.preventDefault();
+              // The field goes first, because it renames the run when it loses the focus.
+              flushSync(() => (event.key === 'Enter' ? rename(event.currentTarget.value) : setRenaming(false)));
+              menuButton.current?.focus();
             }}
           />
         ) : (
@@ -226,10 +236,15 @@ function RunRow({ run, isPresent, change, onDeleted, counterpart, onCompare }: R
         )}
       </div>
       <div className="run-buttons">
-        {!isPresent && <Button onClick={() => change(() => openSavedRun({ store, actions }, run))}>Open</Button>}
+        {!isPresent && (
+          <Button aria-label={`Open “${name}”`} onClick={() => change(() => openSavedRun({ store, actions }, run))}>
+            Open
+          </Button>
+        )}
         <Button
           look="quiet"
           icon={Columns2}
+          aria-label={`Compare “${name}”`}
           disabled={counterpart === undefined}
           title={counterpart === undefined ? 'There is no other run yet.' : undefined}
           onClick={() => counterpart !== undefined && onCompare([counterpart, id])}
@@ -238,27 +253,20 @@ function RunRow({ run, isPresent, change, onDeleted, counterpart, onCompare }: R
         </Button>
         <DropdownMenu.Root modal={false}>
           <DropdownMenu.Trigger asChild>
-            <IconButton icon={Ellipsis} label={`More for “${name}”`} />
+            <IconButton ref={menuButton} icon={Ellipsis} label={`More for “${name}”`} />
           </DropdownMenu.Trigger>
           <DropdownMenu.Portal>
             <DropdownMenu.Content
               className="menu"
               align="end"
               collisionPadding={8}
-              // The name takes the focus.
-              onCloseAutoFocus={(event) => isRenaming && event.preventDefault()}
+              // The name or Undo takes the focus.
+              onCloseAutoFocus={(event) => (isRenaming ? event.preventDefault() : keepMovedFocus(event))}
             >
               <DropdownMenu.Item className="menu-item" onSelect={() => setRenaming(true)}>
                 <span className="menu-item-label">Rename</span>
               </DropdownMenu.Item>
-              <DropdownMenu.Item
-                className="menu-item"
-                disabled={isPresent}
-                onSelect={() => {
-                  onDeleted();
-                  change(() => saved.list.delete(id));
-                }}
-              >
+              <DropdownMenu.Item className="menu-item" disabled={isPresent} onSelect={onDelete}>
                 <span className="menu-item-label">Delete</span>
                 {isPresent && <span className="menu-item-reason">The page shows this run.</span>}
               </DropdownMenu.Item>

@@ -1,8 +1,10 @@
 import { isByMachine } from '../../../core/run/action.ts';
+import { hasAllActionsOf } from '../../../core/run/common-part.ts';
 import type { Run } from '../../../core/run/run.ts';
+import { checkStoredRun } from '../../../core/run-input/run-file.ts';
 import { loadChunk } from '../../../play/control/load-chunk.ts';
 import { digestActions } from '../../../play/control/run/run-digest.ts';
-import type { RunList } from '../../../play/control/run/run-list.ts';
+import type { ListedRun, RunList } from '../../../play/control/run/run-list.ts';
 import { hasOwnActions } from '../../../play/control/run/run-name.ts';
 import { MAX_SLOTS, slotsOfPage } from '../../../play/control/workers/node-database.ts';
 import { databaseNames, webStorage } from '../../../play/control/browser/stored-names.ts';
@@ -54,6 +56,34 @@ export async function saveClosedTabs(list: RunList): Promise<void> {
       saved.noteSaved(run);
     });
   }
+}
+
+/**
+ * Deletes an entry, and with it the cluster of each closed tab that has no further action. Resolves to the entry that Undo restores.
+ * Another tab can have saved more in it than the person has seen in `shown`.
+ */
+export async function deleteEntry(list: RunList, shown: ListedRun): Promise<ListedRun> {
+  for (let number = 1; number <= MAX_SLOTS; number += 1) {
+    const slot = `slot-${number}`;
+    const saved = savedRunOf(slot);
+    if (saved.id !== shown.id || slot === slotsOfPage.get('slot')) continue;
+    const [{ readFreeSlot }, { noteDeletion }] = await Promise.all([
+      loadChunk(import('../../../play/control/workers/abandoned-run.ts')),
+      loadChunk(import('../../../play/control/workers/deleted-cluster.ts')),
+    ]);
+    await readFreeSlot(slot, async (run) => {
+      // A damaged entry has no action that could be compared.
+      const checked = checkStoredRun(shown.run);
+      if (saved.id !== shown.id || 'error' in checked) return;
+      const isDeleted = hasAllActionsOf(checked.run, run);
+      if (isDeleted) noteDeletion(slot, shown.id, run);
+      // A cluster with a further action counts as unsaved, so that it gets an entry again.
+      saved.noteSaved(isDeleted ? run : checked.run);
+    });
+  }
+  const latest = await list.get(shown.id);
+  await list.delete(shown.id);
+  return latest ?? shown;
 }
 
 /**

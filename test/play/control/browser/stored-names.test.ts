@@ -45,6 +45,7 @@ it('keeps the names under which earlier releases stored their data', () => {
         "startsAnew: sessionStorage whitewater/starts-anew",
         "savedRun: localStorage whitewater.saved-run/A",
         "savedSlot: localStorage whitewater.saved-slot/A",
+        "deletedRun: localStorage whitewater.deleted-run/A",
         "view: sessionStorage whitewater.view",
         "playing: sessionStorage whitewater.playing",
         "chosenSpeed: sessionStorage whitewater.chosen-speed",
