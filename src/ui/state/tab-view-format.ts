@@ -38,6 +38,7 @@ const viewSchema = v.variant('type', [
     original: v.optional(text, NO_ACTIONS),
     typed: v.optional(v.object(typedFields)),
     question: v.optional(text),
+    attemptId: v.optional(text),
   }),
   v.object({ type: v.literal('link'), ...besideFields, hash: text }),
   v.object({

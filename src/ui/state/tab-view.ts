@@ -39,6 +39,8 @@ export interface RunView extends BesideRun {
   readonly typed?: TypedAnswer | undefined;
   /** The address in Learn of the practice question that the run belongs to. */
   readonly question?: string | undefined;
+  /** The entry that held the run as an attempt when the person left its challenge. */
+  readonly attemptId?: string | undefined;
 }
 
 /** The run of a link, until the visitor changes it. A reload opens the link again. */
@@ -94,7 +96,8 @@ export function changeView(control: RunControl, changes: Partial<Omit<ChallengeV
 /** The view of the same run without its link or its challenge. */
 export function toRunView(view: BesideView): RunView {
   const { title, original, savedId, isFromLink } = view;
-  return view.type === 'run' ? view : { type: 'run', title, original, savedId, isFromLink };
+  const attemptId = view.type === 'challenge' ? view.attemptId : undefined;
+  return view.type === 'run' ? view : { type: 'run', title, original, savedId, isFromLink, attemptId };
 }
 
 /** From now on the tab stores the view of each cluster that the playground shows. */

@@ -39,6 +39,8 @@ export interface SavedAttempt {
   readonly isSolved: boolean;
   /** Of the run's actions. */
   readonly digest: string;
+  /** The person has started again, so the challenge does not continue this attempt. */
+  readonly isGivenUp?: boolean | undefined;
 }
 
 export interface ListedRun {
@@ -62,7 +64,15 @@ const recordSchema = v.object({
   savedMs: v.number(),
   sizeBytes: v.number(),
   parent: v.optional(v.object({ id, untilUs: v.number() })),
-  attempt: v.optional(v.object({ yaml: v.string(), moves: v.number(), isSolved: v.boolean(), digest: v.string() })),
+  attempt: v.optional(
+    v.object({
+      yaml: v.string(),
+      moves: v.number(),
+      isSolved: v.boolean(),
+      digest: v.string(),
+      isGivenUp: v.optional(v.boolean()),
+    }),
+  ),
   run: v.looseObject({ untilUs: v.number(), actions: v.array(v.unknown()), config: v.looseObject({}) }),
 });
 

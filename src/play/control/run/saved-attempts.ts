@@ -11,7 +11,7 @@ import { nameWithRemark } from './run-name.ts';
 type Outcome = 'solved' | 'unsolved';
 
 /** How far a person has come with a challenge. */
-export interface Attempt extends Omit<SavedAttempt, 'digest'> {
+export interface Attempt extends Omit<SavedAttempt, 'digest' | 'isGivenUp'> {
   /** Equal for all attempts at one challenge. */
   readonly taskId: string;
   readonly title: string;
@@ -35,6 +35,20 @@ const idOf = (taskId: string, outcome: Outcome): string => `attempt/${taskId}/${
 
 export function findUnsolved(list: RunList, taskId: string): Promise<ListedRun | undefined> {
   return list.get(idOf(taskId, 'unsolved'));
+}
+
+/** The attempt that a reopened challenge continues. */
+export async function findContinued(list: RunList, taskId: string): Promise<ListedRun | undefined> {
+  const saved = await findUnsolved(list, taskId);
+  return saved?.attempt?.isGivenUp === true ? undefined : saved;
+}
+
+/** A given-up attempt keeps its entry until the next move at that challenge replaces it, so that a person can still open it. */
+export function setGivenUp(list: RunList, taskId: string, isGivenUp: boolean): Promise<void> {
+  return list.put(idOf(taskId, 'unsolved'), (present) => {
+    if (present?.attempt === undefined || (present.attempt.isGivenUp ?? false) === isGivenUp) return undefined;
+    return { ...present, attempt: { ...present.attempt, isGivenUp } };
+  });
 }
 
 /** The state of an attempt that is opened from its entry. */

@@ -17,6 +17,7 @@ import {
   nameBranch,
 } from '../../../core/timeline/branches/branch.ts';
 import type { Action } from '../../../core/run/action.ts';
+import { hasAllActionsOf } from '../../../core/run/common-part.ts';
 import type { Run } from '../../../core/run/run.ts';
 import type { Timeline } from '../../../core/timeline/timeline.ts';
 import type { Playground, PlaygroundActions, PlaygroundStore } from '../store.ts';
@@ -233,10 +234,18 @@ export class SavedRuns {
     // A challenge has no entries for its start, its solution or another person's link.
     if (viewOf(control).type === 'challenge') return void (await this.#saveChanges(shown));
     const run = await this.#presentRun();
-    if (run === undefined) return;
+    if (run === undefined || (await this.#isLeftAttempt(control, run))) return;
     const id = await this.#save(control, run);
     const [saved, whole] = await Promise.all([this.list.get(id), control.wholeRun?.() ?? run]);
     this.#longerId = saved !== undefined && saved.run.actions.length > whole.actions.length ? id : undefined;
+  }
+
+  /** True if the run is still the attempt at a challenge that the person has left. Its entry has it, unless the person has deleted that. */
+  async #isLeftAttempt(control: RunControl, run: Run): Promise<boolean> {
+    const view = viewOf(control);
+    if (view.type !== 'run' || view.attemptId === undefined || view.savedId !== undefined) return false;
+    const entry = await this.list.get(view.attemptId);
+    return entry === undefined ? digestActions(run) === view.original : hasAllActionsOf(entry.run, run);
   }
 
   /**
@@ -260,7 +269,8 @@ export class SavedRuns {
       return state.attemptId !== undefined;
     }
     const isUnchanged = !hasOwnActions(run) || digest === original || (isRevisited && view.savedId === undefined);
-    changeView(control, { beforeUndo, attemptId: undefined, ...(isUnchanged && { original: digest }) });
+    if (view.type === 'challenge') changeView(control, { attemptId: undefined });
+    changeView(control, { beforeUndo, ...(isUnchanged && { original: digest }) });
     if (!isUnchanged) await this.#save(control, run);
     return !isUnchanged;
   }

@@ -6,8 +6,10 @@ import { digestActions, digestData } from '../../../../src/play/control/run/run-
 import { MAX_SAVED_RUNS, type RunList } from '../../../../src/play/control/run/run-list.ts';
 import {
   type AttemptState,
+  findContinued,
   findUnsolved,
   saveAttempt,
+  setGivenUp,
   stateOfEntry,
 } from '../../../../src/play/control/run/saved-attempts.ts';
 import { memoryRuns } from '../../../support/memory-runs.ts';
@@ -110,6 +112,17 @@ it('brings a deleted attempt back only with a further move, and keeps a name tha
   await list.rename((await tab.move()).state.attemptId ?? '', 'Mine');
   await tab.move();
   expect((await list.read()).runs).toMatchObject([{ name: 'Mine', isRenamed: true }]);
+});
+
+it('keeps a given-up attempt without continuing it, until a move in any tab', async () => {
+  const { list } = memoryRuns();
+  const tab = await new Tab(list).move();
+  await setGivenUp(list, 'task', true);
+  await tab.save();
+  expect(await findContinued(list, 'task')).toBeUndefined();
+  expect(await listNames(list)).toEqual(['Task (unsolved after 1 move)']);
+  await tab.move();
+  expect((await findContinued(list, 'task'))?.name).toBe('Task (unsolved after 2 moves)');
 });
 
 it('saves the win of an attempt that has an entry in a full list, and refuses a new entry', async () => {

@@ -3,7 +3,12 @@ import type { ClusterControl } from '../../../../play/control/cluster-control.ts
 import { ClusterError } from '../../../../play/control/cluster-error.ts';
 import { digestActions } from '../../../../play/control/run/run-digest.ts';
 import { type ListedRun, requireRun } from '../../../../play/control/run/run-list.ts';
-import { type AttemptState, findUnsolved, stateOfEntry } from '../../../../play/control/run/saved-attempts.ts';
+import {
+  type AttemptState,
+  findContinued,
+  setGivenUp,
+  stateOfEntry,
+} from '../../../../play/control/run/saved-attempts.ts';
 import { createWorkerCluster } from '../../../../play/control/workers/worker-cluster.ts';
 import { errorMessage } from '../../../../core/base/errors.ts';
 import { isBeginningOf } from '../../../../core/timeline/branches/branch.ts';
@@ -41,7 +46,7 @@ export async function openChallenge(page: ChallengePage, yaml: string): Promise<
   }
   const { list } = savedRunsOf(page.store, page.actions);
   // Without the storage, a challenge can still be played. The panel of the runs reports the failure.
-  const saved = await findUnsolved(list, taskIdOf(task.challenge)).catch(() => undefined);
+  const saved = await findContinued(list, taskIdOf(task.challenge)).catch(() => undefined);
   const checked = saved && checkRun(saved.run);
   if (
     saved?.attempt !== undefined &&
@@ -55,7 +60,17 @@ export async function openChallenge(page: ChallengePage, yaml: string): Promise<
 
 export async function restartChallenge(page: ChallengePage, task: Task): Promise<void> {
   await giveUp(page);
+  await noteGivenUp(page, task, true);
   await show(page, task, task.start, 'own');
+}
+
+/** Without the storage, a challenge can still be played. */
+async function noteGivenUp({ store, actions }: ChallengePage, task: Task, isGivenUp: boolean): Promise<void> {
+  try {
+    await setGivenUp(savedRunsOf(store, actions).list, taskIdOf(task.challenge), isGivenUp);
+  } catch (error) {
+    actions.notify('problem', errorMessage(error), undefined, { type: 'page' });
+  }
 }
 
 /** The person has chosen to end the attempt, so a storage that cannot save it does not prevent that. */
@@ -73,7 +88,9 @@ async function giveUp({ store, actions }: ChallengePage): Promise<void> {
 export async function openAttempt(page: ChallengePage, saved: ListedRun): Promise<void> {
   const { id, attempt } = saved;
   if (attempt === undefined) return;
-  await show(page, readTask(attempt.yaml), requireRun(saved), 'own', stateOfEntry(id, attempt));
+  const [task, run] = [readTask(attempt.yaml), requireRun(saved)];
+  if (!attempt.isSolved) await noteGivenUp(page, task, false);
+  await show(page, task, run, 'own', stateOfEntry(id, attempt));
 }
 
 /** Plays the solution in the file. Rejects if it does not reach the goal. */
