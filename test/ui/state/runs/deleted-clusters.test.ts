@@ -110,7 +110,9 @@ it('saves the next cluster of the slot apart from an entry that Undo restores la
 });
 
 it('drops exactly the deleted clusters, and loses no other action, after any steps in two tabs', async () => {
-  const step = fc.constantFrom('act', 'save', 'close', 'close', 'look', 'look', 'delete', 'undo', 'new', 'return');
+  const single = ['act', 'save', 'close', 'close', 'look', 'look', 'delete', 'undo', 'new', 'return'];
+  // Single steps rarely add an action between a look and a deletion.
+  const step = fc.constantFrom(...single, 'return act close', 'new act save close');
   const play = async (steps: readonly string[]): Promise<void> => {
     clearBrowser();
     let shown: ListedRun | undefined;
@@ -119,7 +121,7 @@ it('drops exactly the deleted clusters, and loses no other action, after any ste
     let cluster: number[] = [];
     let isDeleted = false;
     const kept = new Set<number>();
-    for (const kind of ['new', 'act', ...steps]) {
+    for (const kind of ['new', 'act', ...steps.flatMap((words) => words.split(' '))]) {
       if (kind === 'act' && slot.isOpen) {
         const moment = act();
         cluster.push(moment);
