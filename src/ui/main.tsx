@@ -87,7 +87,7 @@ const NAMES_RUN = /^#(?:run|rule|file|story)=/;
 
 const WHEREABOUTS = {
   first: 'Your other cluster is in another tab.',
-  earlier: 'Your earlier one is in another tab, or under Runs if that tab has replaced it.',
+  earlier: 'Your earlier one is in another tab or under Runs, unless you have deleted it.',
 };
 
 interface StartOptions {

@@ -114,7 +114,7 @@ it('a tab that returns keeps its deleted cluster, and says where one is that ano
   await runCommand(next, 'reset');
   await expect.poll(() => hasKill(next)).toBe(false);
   await comeBack();
-  await left.getByText('or under Runs if that tab has replaced it').waitFor();
+  await left.getByText('in another tab or under Runs').waitFor();
   await expect.poll(() => listEntries(left)).toEqual(['Kill n4']);
 });
 
