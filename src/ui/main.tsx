@@ -101,7 +101,7 @@ interface StartOptions {
 function start(control: ClusterControl, options: StartOptions = {}): WiredPlayground {
   // A reload keeps the speed and the pause of this tab's cluster. A real cluster has its own.
   const restoreClock = (kept: ClusterControl, shouldPause = false): void => {
-    const { attempt, notify } = playground.actions;
+    const { attempt, notify, show } = playground.actions;
     attempt(() => restoreSpeed(kept));
     if (kept === control && options.isNew === true) return;
     if (shouldPause) attempt(() => kept.pause());
@@ -113,7 +113,8 @@ function start(control: ClusterControl, options: StartOptions = {}): WiredPlaygr
         () => false,
       );
       const occupied = hasStarted && placeInAddress() === 'play' ? takeOccupiedSlot() : undefined;
-      if (occupied !== undefined) notify('info', `Each tab has its own cluster. ${WHEREABOUTS[occupied]}`);
+      const offer = occupied === 'earlier' ? { label: 'Show runs', accept: () => show('runs') } : undefined;
+      if (occupied !== undefined) notify('info', `Each tab has its own cluster. ${WHEREABOUTS[occupied]}`, offer);
     });
   };
   const { real, view } = options;

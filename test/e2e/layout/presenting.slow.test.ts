@@ -134,6 +134,11 @@ it.each(['?present', ''])('keeps the buttons of the clock apart and in their row
       await page.setViewportSize({ width, height: width === 1024 ? 768 : 800 });
       await settle(page);
       expect.soft(await listCrowded(page), `${button} at ${width}`).toEqual([]);
+      const cut = await page
+        .locator('.by-hand > span')
+        .filter({ visible: true })
+        .evaluateAll((all) => all.filter((one) => one.scrollWidth > one.clientWidth).map((one) => one.textContent));
+      expect.soft(cut, `the count at ${width}`).toEqual([]);
     }
   };
   await playUntil(page, ({ leader }) => leader !== undefined, 'a node leads');

@@ -115,6 +115,8 @@ it('a tab that returns keeps its deleted cluster, and says where one is that ano
   await expect.poll(() => hasKill(next)).toBe(false);
   await comeBack();
   await left.getByText('in another tab or under Runs').waitFor();
+  await left.getByRole('button', { name: 'Show runs' }).click();
+  await left.getByRole('tabpanel', { name: 'Runs' }).waitFor();
   await expect.poll(() => listEntries(left)).toEqual(['Kill n4']);
 });
 
