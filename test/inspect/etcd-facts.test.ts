@@ -121,6 +121,7 @@ const lines: readonly (readonly [string, ...Fact[]])[] = [
   ],
   [json('apply request took too long', { took: '300ms' }), { type: 'slow', what: 'request', ms: 300 }],
   [json('alarm disarmed', { alarm: 'NOSPACE' }), { type: 'has-room' }],
+  ['cannot get the version of member b2 (Forbidden)', { type: 'unreachable', peer: 'b2', reason: 'proxy' }],
   [json('ready to serve client requests'), { type: 'learns-leader', isMention: true }],
   ['level=info msg="k3s is up and running"', { type: 'learns-leader', isMention: true }],
   ['etcdserver: mvcc: database space exceeded', { type: 'full', what: 'quota' }],

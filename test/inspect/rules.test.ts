@@ -106,9 +106,14 @@ const ruleCases: Readonly<Record<string, readonly [Case, ...Case[]]>> = {
       ],
     ],
   ],
-  rejectedLinks: [unreachable('other-cluster', 'different clusters'), unreachable('tls', 'TLS handshake failed')],
+  rejectedLinks: [
+    unreachable('other-cluster', 'different clusters'),
+    unreachable('proxy', 'web proxy'),
+    unreachable('tls', 'TLS handshake failed'),
+  ],
   crashed: [['crash', 'was ended by a fatal error', [{ type: 'fatal' }]]],
   exited: [['crash', 'ended with an error code', ['etcd-1 exited with code 2']]],
+  uninitialized: [['uninitialized', 'is not initialized', [{ type: 'seal', state: 'uninitialized' }]]],
   slowDisk: [['slow-disk', 'a write took up to 2 s', [{ type: 'slow', what: 'disk', ms: 2000 }]]],
   otherSoleVoter: [['other-sole-voter', 'had one voter', [timesOut, { type: 'needs-votes', count: 1 }, timesOut]]],
   deposed: [
@@ -173,6 +178,7 @@ const ruleCases: Readonly<Record<string, readonly [Case, ...Case[]]>> = {
   unexplainedDefeats: [['too-few-votes', 'gets too few votes', [timesOut, timesOut]]],
   lostLeaders: [['lost-leader', 'b may have been slow', [follows('b', 1), { type: 'no-leader' }]]],
   receivesSnapshot: [['receiving-snapshot', 'was receiving a snapshot', [{ type: 'snapshot', isArriving: true }]]],
+  gossipKeys: [['known', 'Something is wrong.', [{ ...known('cause'), isOfGossipKey: true }]]],
   symptoms: [['known', 'Something is wrong.', [known('symptom')]]],
   catchingUp: [['catching-up', 'b was behind', [{ type: 'catching-up', peer: 'b' }]]],
   shortDelays: [['short-delays', 'harmless', [{ type: 'slow', what: 'request', ms: 17 }]]],

@@ -92,10 +92,15 @@ describe('a server of Vault', () => {
     ['can be new', start, 'started'],
     ['logs only warnings', [...unseals, ...banner], 'started'],
     ['is unsealing itself', [...unseals, ...start, fetches], 'started'],
-    ['was emptied', [...unseals, ...start, '[INFO]  core: security barrier not initialized'], 'started'],
-    ['has no stored keys', [...start, failed('stored unseal keys are supported, but none were found')], 'started'],
   ])('is not called sealed if it %s', (_, lines, state) => {
     expect(inspect(lines)).toMatchObject({ state: { id: state }, cause: undefined });
+  });
+
+  it.each([
+    ['was emptied', [...unseals, ...start, '[INFO]  core: security barrier not initialized']],
+    ['has no stored keys', [...start, failed('stored unseal keys are supported, but none were found')]],
+  ])('is not sealed but uninitialized if it %s', (_, lines) => {
+    expect(inspect(lines)).toMatchObject({ state: { id: 'started' }, cause: { id: 'uninitialized' } });
   });
 
   const call = (logger: string, error: string): string =>

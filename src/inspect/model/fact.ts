@@ -6,7 +6,10 @@ export function isMachineReason(reason: NetworkReason): reason is MachineReason 
   return machineReasons.some((one) => one === reason);
 }
 
-/** Why a peer cannot be reached. `silent`: it has not answered for a while, and the line has no error. `open-files`: the caller has no file descriptor left. */
+/**
+ * Why a peer cannot be reached. `silent`: it has not answered for a while, and the line has no error. `open-files`: the caller has no
+ * file descriptor left. `proxy`: the call has ended at a web proxy.
+ */
 export type NetworkReason =
   | 'refused'
   | 'timeout'
@@ -16,13 +19,26 @@ export type NetworkReason =
   | 'closed'
   | 'silent'
   | 'other-cluster'
+  | 'proxy'
   | 'open-files'
   | MachineReason
   | 'unknown';
 
-/** The state of the seal of Vault in a line. `logged`: the level of the log would show an unsealing. */
+/**
+ * The state of the seal of Vault in a line. `logged`: the level of the log would show an unsealing. `no-stored-keys`: auto-unseal finds
+ * no key, which usually means `uninitialized`. `initializing`: the server is being initialized, or tries to join a cluster.
+ */
 export type SealState =
-  'started' | 'logged' | 'uninitialized' | 'unsealing' | 'unseal-failed' | 'unsealed' | 'sealed' | 'stopping';
+  | 'started'
+  | 'logged'
+  | 'uninitialized'
+  | 'no-stored-keys'
+  | 'initializing'
+  | 'unsealing'
+  | 'unseal-failed'
+  | 'unsealed'
+  | 'sealed'
+  | 'stopping';
 
 /** The names that a line has for one server. An address is `host` or `host:port`, with or without a scheme. */
 export interface Server {

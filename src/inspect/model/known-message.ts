@@ -13,6 +13,10 @@ export interface KnownMessage {
   readonly steps: Advice;
   /** Replaces both if the line is repeated for minutes under one leader. It is then a cause. */
   readonly ifLasting?: { readonly meaning: string; readonly steps: Advice };
+  /** It is only a symptom while the log shows that trouble. `meaning` then replaces one that the line no longer proves. */
+  readonly canFollowFrom?: { readonly trouble: 'proxy' | 'gossip-key'; readonly meaning?: string };
+  /** It says that the gossip keys of two agents differ. Raft does not use them, so the faults of Raft come first. */
+  readonly isOfGossipKey?: boolean;
   /** A series of fewer lines than this is harmless. */
   readonly minCount?: number;
   /** What not to do. */

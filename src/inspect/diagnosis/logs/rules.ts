@@ -28,14 +28,17 @@ export const rules: Readonly<Record<string, Rule>> = {
   fatalMessages: messages(({ weight, isFatal }) => weight === 'cause' && isFatal === true),
   killed: endedBy('killed', 'out-of-memory'),
   sealed,
-  otherCauses: messages(({ weight, isFatal }) => weight === 'cause' && isFatal !== true),
+  otherCauses: messages(
+    ({ weight, isFatal, isOfGossipKey }) => weight === 'cause' && isFatal !== true && isOfGossipKey !== true,
+  ),
   foundedAgain,
   loopbackAddresses,
   noRoom,
   changedScheme,
-  rejectedLinks: brokenLinks('other-cluster', 'tls'),
+  rejectedLinks: brokenLinks('other-cluster', 'proxy', 'tls'),
   crashed: endedBy('panic', 'assertion', 'signal', 'exception', 'fatal'),
   exited,
+  uninitialized,
   slowDisk,
   otherSoleVoter,
   deposed,
@@ -52,6 +55,7 @@ export const rules: Readonly<Record<string, Rule>> = {
   unexplainedDefeats,
   lostLeaders,
   receivesSnapshot,
+  gossipKeys: messages(({ weight, isOfGossipKey }) => weight === 'cause' && isOfGossipKey === true),
   symptoms: messages(({ weight }) => weight === 'symptom'),
   catchingUp,
   shortDelays,
@@ -117,6 +121,31 @@ function sealed({ seal, self }: LoggedServer): readonly Trouble[] {
       last: spot,
       isPast: false,
       weight: how === 'possible' ? 'symptom' : undefined,
+    },
+  ];
+}
+
+function uninitialized(server: LoggedServer): readonly Trouble[] {
+  const found = server.seal.uninitialized;
+  if (found === undefined) return [];
+  const { spot, isSure } = found;
+  const state = isSure ? say`is not initialized` : say`has no stored unseal keys, so it is probably not initialized`;
+  return [
+    {
+      id: 'uninitialized',
+      basis: isSure ? 'seen' : 'inferred',
+      text: say`${nameOf(server.self)} ${state}. No line since its last start shows an attempt to join a cluster.`,
+      lines: quote(spot),
+      steps: [
+        look(say`If this server had data before, check its storage path and its volume.`),
+        change(
+          say`If a cluster with Raft storage exists, check retry_join in the storage stanza of this server, and restart it. Without auto-unseal, then unseal it with the keys of that cluster.`,
+        ),
+        change(say`Only if no cluster exists yet, run vault operator init, on one server.`),
+      ],
+      avoid: say`Do not run vault operator init if a cluster exists, because that founds a second one.`,
+      last: spot,
+      isPast: !server.isRecent(spot, 'data'),
     },
   ];
 }
@@ -241,6 +270,10 @@ const linkTexts: Readonly<Record<NetworkReason, readonly [why: Phrase, nextStep:
     say`: they belong to different clusters`,
     say`find out which side was started with the data or the settings of another cluster.`,
   ],
+  proxy: [
+    say`: the call went to a web proxy, which refused it or failed`,
+    say`check HTTP_PROXY, HTTPS_PROXY and NO_PROXY in the environment of the service, also in lower case. If no proxy is set there, look for one in the network between the members.`,
+  ],
   // `noSockets` has the reason and the step.
   'open-files': [[], []],
   'system-files': [
@@ -278,8 +311,11 @@ function adviseOnLinks(
   links: readonly BrokenLink[],
 ): Pick<Trouble, 'steps' | 'wayOut' | 'witnesses' | 'linkReason'> {
   const [, nextStep] = linkTexts[reason];
-  if (isMachineReason(reason)) {
-    return { steps: [look(say`On the machine of ${nameOf(self)}, ${nextStep}`)], linkReason: reason };
+  const onOwnMachine = look(say`On the machine of ${nameOf(self)}, ${nextStep}`);
+  if (isMachineReason(reason)) return { steps: [onOwnMachine], linkReason: reason };
+  if (reason === 'proxy') {
+    const bypass = say`On each member that has a proxy set, add the peer addresses of all members to NO_PROXY. Then restart those members, one at a time.`;
+    return { steps: [onOwnMachine, change(bypass)], linkReason: reason };
   }
   const peers = links.map(({ peer }) => peer);
   const names = all(peers.map((peer) => (peer === undefined ? say`that peer` : nameOf(peer))));

@@ -7,6 +7,12 @@ interface Sealed {
   readonly spot: Spot;
 }
 
+/** `isSure`: the line says so itself. */
+interface Uninitialized {
+  readonly isSure: boolean;
+  readonly spot: Spot;
+}
+
 const ofRunningRaft = new Set<Fact['type']>(['campaigns', 'leads', 'learns-leader', 'reaches', 'catching-up']);
 
 /**
@@ -16,12 +22,16 @@ const ofRunningRaft = new Set<Fact['type']>(['campaigns', 'leads', 'learns-leade
 export class Seal {
   sealed: Sealed | undefined;
   #isInitialized = false;
+  #uninitialized: Uninitialized | undefined;
+  /** In this lifetime, it has tried to join, was initialized, or has run Raft. */
+  #hasGoneFurther = false;
   #phase: 'started' | 'uninitialized' | 'stopping' | undefined;
 
   add(spot: Spot, facts: readonly Fact[]): void {
     // The unsealing can be among the lines that are cut out.
     if (spot.line.isAfterGap === true && this.sealed !== undefined) this.sealed = { ...this.sealed, how: 'possible' };
     for (const fact of facts) {
+      if (fact.type === 'joining') this.#hasGoneFurther = true;
       if (fact.type === 'seal') this.#change(fact.state, spot);
       else if (fact.type === 'fatal') this.#change('stopping', spot);
       else if (fact.type === 'joining' && this.sealed?.how !== 'unseal-failed') this.sealed = undefined;
@@ -38,17 +48,29 @@ export class Seal {
         if (this.sealed?.how !== 'by-start') this.sealed = undefined;
         break;
       case 'stopping':
-      case 'uninitialized':
         this.#phase = state;
-        this.#isInitialized &&= state !== 'uninitialized';
         this.sealed = undefined;
         break;
+      case 'uninitialized':
+      case 'no-stored-keys':
+        this.#phase = 'uninitialized';
+        this.#isInitialized = false;
+        this.sealed = undefined;
+        this.#noteUninitialized({ isSure: state === 'uninitialized', spot });
+        break;
+      case 'initializing':
+        this.#hasGoneFurther = true;
+        break;
       case 'unsealed':
+        this.#hasGoneFurther = true;
         this.#phase = undefined;
         this.#isInitialized = true;
         this.sealed = undefined;
         break;
       case 'logged':
+        // Unlike the banner, this line comes before the other lines of its lifetime.
+        this.#uninitialized = undefined;
+        this.#hasGoneFurther = false;
         if (this.#phase === 'started') this.sealed = { how: this.#isInitialized ? 'by-start' : 'possible', spot };
         break;
       case 'unsealing':
@@ -61,6 +83,15 @@ export class Seal {
         if (this.#phase !== 'stopping') this.sealed = { how: state === 'sealed' ? 'by-line' : state, spot };
         break;
     }
+  }
+
+  #noteUninitialized(found: Uninitialized): void {
+    if (found.isSure || this.#uninitialized?.isSure !== true) this.#uninitialized = found;
+  }
+
+  /** Undefined unless the server waits to be initialized. One that joins logs the same lines until it has the data of its cluster. */
+  get uninitialized(): Uninitialized | undefined {
+    return this.#hasGoneFurther || this.sealed !== undefined ? undefined : this.#uninitialized;
   }
 
   /** Undefined unless the log shows that the server is sealed. */

@@ -1,5 +1,6 @@
 import { type Fact, type FactPattern, type NetworkReason, isMachineReason } from '../../model/fact.ts';
 import { durationMs, fieldIn, networkReasonIn } from '../../facts/fields.ts';
+import { isOfProxy, TO_PROXY } from './web-proxy.ts';
 
 export const QUOTA_WORDS: readonly string[] = [
   'database space exceeded',
@@ -9,7 +10,20 @@ export const QUOTA_WORDS: readonly string[] = [
   '"alarm":"NOSPACE',
   'alarm NOSPACE',
   'ALARM NOSPACE',
+  'Alarm on etcd ',
+  'NOSPACE disarm failed',
 ];
+export const QUOTA =
+  /database space exceeded|exceeded backend quota|etcdserver: no space|(?:alarm|ALARM)\W+NOSPACE|Alarm on etcd (?:server|member \d+): NOSPACE|NOSPACE disarm failed/;
+
+/** Older releases of k3s and RKE2 disarm all alarms at once, and do not name them. */
+export const DISARMED_WORDS: readonly string[] = [
+  'alarm disarmed',
+  'NOSPACE disarmed',
+  'Alarms disarmed on etcd',
+  'alarms on etcd cluster',
+];
+export const QUOTA_DISARMED = /NOSPACE|Alarms disarmed on etcd|Disarmed \d+ alarms on etcd/;
 
 /** A line of the Raft library. The first group of `pattern` is the member that wrote it, and `read` gets the others. */
 function fromRaft(
@@ -169,6 +183,10 @@ export const etcdFacts: readonly FactPattern[] = [
     ],
     readFailedCall,
   ),
+  // These repeat the error of another line, but a paste can have them alone.
+  fromServer(['cannot get the version of member', 'failed to get version'], (text) =>
+    isOfProxy(text) ? readFailedCall(text) : undefined,
+  ),
   fromServer(['became inactive', ' on stream M', ' on pipeline', 'the connection to peer'], (text) =>
     /peer became inactive|rafthttp|(?:peer|with|dial|read|write) [\da-f]{12,16} /.test(text)
       ? readFailedCall(text)
@@ -258,9 +276,9 @@ export const etcdFacts: readonly FactPattern[] = [
     };
   }),
   fromServer(QUOTA_WORDS, (text) =>
-    /disarmed|DEACTIVATE|excluded/.test(text) ? undefined : { type: 'full', what: 'quota' },
+    !QUOTA.test(text) || /disarmed|DEACTIVATE|excluded/.test(text) ? undefined : { type: 'full', what: 'quota' },
   ),
-  fromServer(['alarm disarmed'], (text) => (text.includes('NOSPACE') ? { type: 'has-room' } : undefined)),
+  fromServer(DISARMED_WORDS, (text) => (QUOTA_DISARMED.test(text) ? { type: 'has-room' } : undefined)),
   fromRaft(
     ['starts to restore snapshot', '] restored snapshot'],
     /\b([\da-f]+) \[commit: [^\]]*\] (?:starts to restore|restored) snapshot/,
@@ -319,6 +337,7 @@ const OTHER_SCHEME =
 
 /** A port with TLS can also just close a call without it. Returns undefined if the line does not tell how a new call ends. */
 function fitsScheme(text: string, reason: NetworkReason): boolean | undefined {
+  if (reason === 'proxy') return undefined;
   if (OTHER_SCHEME.test(text)) return true;
   const isOwnError = reason === 'open-files' || isMachineReason(reason);
   if (reason === 'unknown' || isOwnError || (reason === 'closed' && LOST_CONNECTION.test(text))) {
@@ -329,11 +348,14 @@ function fitsScheme(text: string, reason: NetworkReason): boolean | undefined {
 
 function readFailedCall(text: string): Fact | undefined {
   if (isCanceled(text)) return undefined;
-  const reason = networkReasonIn(text);
+  const error = networkReasonIn(text);
+  // The way to a proxy fails with the same errors as the way to a peer.
+  const reason = isOfProxy(text) && error !== 'open-files' && !isMachineReason(error) ? 'proxy' : error;
+  const [aboutPeer = ''] = text.split(TO_PROXY);
   return {
     type: 'unreachable',
     peer: findIn(text, PEER_ID),
-    address: findIn(text, CALLED_ADDRESS),
+    address: findIn(aboutPeer, CALLED_ADDRESS),
     reason,
     ...(PROBE.test(text) && { ageMs: PROBE_INTERVAL_MS }),
     fitsScheme: fitsScheme(text, reason),

@@ -13,7 +13,7 @@ import {
   replaceOrRebuild,
   startFixedRelease,
 } from './advice/repairs.ts';
-import { QUOTA_WORDS } from './facts.ts';
+import { DISARMED_WORDS, QUOTA, QUOTA_DISARMED, QUOTA_WORDS } from './facts.ts';
 
 const BRING_BACK = 'To bring it back, add it as a new member.';
 const KEEP_FILES = 'Do not delete single files from the data folder. Copy the whole folder before any repair.';
@@ -22,10 +22,10 @@ const CHECK_NAME = look(
 );
 const KEEP_DATA = 'Do not delete the data folder, because the data is not at fault.';
 
-/** Every Go program writes the same errors about TLS, so the line must also be about a connection of etcd. */
+/** Every Go program writes the same errors about TLS, so the line must also be about a connection of etcd, and not one to a proxy. */
 function matchConnectionError({ source }: RegExp): RegExp {
   return new RegExp(
-    String.raw`(?:rafthttp|etcdserver|etcd-endpoints|rejected connection|prober detected|health check for peer|peer-id|:23(?:79|80)\b).*(?:${source})`,
+    String.raw`(?:rafthttp|etcdserver|etcd-endpoints|rejected connection|prober detected|health check for peer|peer-id|:23(?:79|80)\b)(?!.*proxyconnect ).*(?:${source})`,
   );
 }
 
@@ -206,9 +206,9 @@ export const etcdMessages: readonly KnownMessage[] = [
   },
   {
     id: 'etcd-quota-disarmed',
-    words: ['alarm disarmed'],
-    pattern: /NOSPACE/,
-    meaning: 'The NOSPACE alarm was disarmed, so etcd accepts writes again.',
+    words: DISARMED_WORDS,
+    pattern: QUOTA_DISARMED,
+    meaning: 'An alarm was disarmed, and NOSPACE no longer blocks writes.',
     steps: [look('Check the size of the database, because the alarm returns at the quota.')],
     weight: 'noise',
   },
@@ -216,7 +216,7 @@ export const etcdMessages: readonly KnownMessage[] = [
     id: 'etcd-quota',
     lastsUntil: 'etcd-quota-disarmed',
     words: QUOTA_WORDS,
-    pattern: /database space exceeded|exceeded backend quota|etcdserver: no space|(?:alarm|ALARM)\W+NOSPACE/,
+    pattern: QUOTA,
     meaning:
       'The database has reached its quota, so etcd accepts only reads and deletes. The disk itself may have room.',
     steps: freeQuota,
@@ -256,11 +256,22 @@ export const etcdMessages: readonly KnownMessage[] = [
   },
   {
     id: 'etcd-removed',
+    canFollowFrom: {
+      trouble: 'proxy',
+      meaning:
+        'The member stops, because etcd takes the HTTP status 403 for its removal. A web proxy can have sent that status, so it may still be a member.',
+    },
     about: 'identity',
     words: ['permanently removed from', 'data-dir used by this'],
     pattern: /member has been permanently removed from the cluster|data-dir used by this member must be removed/,
-    meaning: 'This member was removed from the cluster, so it stops. Its ID can never return.',
-    steps: (setting) => [replaceMember(setting, BRING_BACK)],
+    meaning:
+      'This member stops, because it was told that it was removed from the cluster. A removed ID can never return. If the peer URLs use http, the status 403 of a web proxy causes the same line.',
+    steps: (setting) => [
+      look(
+        'Look for its ID in etcdctl member list of another member. If it is still listed, it was not removed, and needs no repair. Then check HTTP_PROXY and NO_PROXY in the environment of its service.',
+      ),
+      replaceMember(setting, 'If its ID is no longer listed, you can add it as a new member.'),
+    ],
     avoid: 'Do not start it with --force-new-cluster, because that makes a second cluster.',
     isFatal: true,
     weight: 'cause',
@@ -310,6 +321,7 @@ export const etcdMessages: readonly KnownMessage[] = [
   },
   {
     id: 'etcd-join-unreachable',
+    canFollowFrom: { trouble: 'proxy' },
     words: ['cannot fetch cluster info'],
     pattern: /cannot fetch cluster info from peer urls/,
     meaning: 'The member has no data and tries to join an existing cluster, but no peer gave it the member list.',

@@ -279,12 +279,21 @@ const seals: readonly FactPattern[] = [
   // The banner goes to standard output, so a log file lacks it.
   seal('started', '==> Vault server started!', 'Initializing version history cache'),
   seal('logged', 'proxy environment', 'Initializing version history cache'),
+  // Only Vault writes these, and they can be all that such a server logs.
+  {
+    ...seal('uninitialized', 'security barrier not initialized', 'seal configuration missing, not initialized'),
+    isGeneric: false,
+  },
+  { ...seal('no-stored-keys', 'keys are supported, but none were found'), isGeneric: false },
+  seal('no-stored-keys', 'is the server initialized'),
   seal(
-    'uninitialized',
-    'security barrier not initialized',
-    'seal configuration missing, not initialized',
-    'keys are supported, but none were found',
-    'is the server initialized',
+    'initializing',
+    'security barrier initialized',
+    'raft retry join initiated',
+    'get raft challenge',
+    'raft bootstrap init call',
+    'waiting for unseal keys',
+    'joined the raft cluster',
   ),
   seal('unsealing', 'stored unseal keys supported, attempting'),
   seal('unseal-failed', 'failed to unseal core'),

@@ -2,6 +2,7 @@ import type { Setting } from '../../model/guide.ts';
 import { BAD_HEADER, damagedPages, faultInBolt } from '../bolt-damage.ts';
 import { askFor, change, look, type Step } from '../../model/step.ts';
 import type { KnownMessage } from '../../model/known-message.ts';
+import { gossipKeyMessages } from './gossip-keys.ts';
 import { changeAddress, listPeers, removePeer, repairData, replaceServer, writePeersFile } from './guide.ts';
 
 /** Vault begins the error of every type of seal with these. */
@@ -31,6 +32,7 @@ export const messages: readonly KnownMessage[] = [
   // The library: members and elections
   {
     id: 'no-known-peers',
+    canFollowFrom: { trouble: 'gossip-key' },
     endsWithLeader: true,
     words: ['no known peers'],
     pattern: /no known peers[,.] [Aa]borting election/,
@@ -503,6 +505,7 @@ export const messages: readonly KnownMessage[] = [
   },
   {
     id: 'leader-not-tracked',
+    canFollowFrom: { trouble: 'gossip-key' },
     words: ['Raft has a leader', 'Raft leader not found'],
     pattern: /Raft has a leader but other tracking|Raft leader not found in server lookup/,
     meaning:
@@ -756,6 +759,7 @@ export const messages: readonly KnownMessage[] = [
   },
 
   // Lines that are not about Raft
+  ...gossipKeyMessages,
   {
     id: 'suspected',
     words: ['memberlist: Refuting a '],

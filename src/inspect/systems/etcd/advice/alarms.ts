@@ -1,9 +1,9 @@
 // The ways out of the two alarms of etcd.
 import type { Setting } from '../../../model/guide.ts';
-import { askFor, change, type Step } from '../../../model/step.ts';
+import { askFor, change, look, type Step } from '../../../model/step.ts';
 import { proceduresOf } from './procedures.ts';
 import { replaceMember } from './repairs.ts';
-import { etcdctl, isBefore3x, manualOf } from './tools.ts';
+import { etcdctl, isBefore3x, isRancher, manualOf } from './tools.ts';
 
 function listAlarms(setting: Setting): Step {
   const reason = isBefore3x(setting, 6) ? '' : ', because from etcd 3.6 on the log cannot tell';
@@ -13,7 +13,26 @@ function listAlarms(setting: Setting): Step {
   );
 }
 
+/**
+ * k3s and RKE2 exit when they cannot write, and then no command reaches etcd. So the first step needs none. They need no compaction by
+ * hand either: the API server compacts the history every five minutes.
+ */
+function raiseQuota(setting: Setting): readonly Step[] {
+  return [
+    change(
+      'Raise the quota first, which also works if the server has stopped. On each server, add --etcd-arg=quota-backend-bytes=BYTES to the flags of the service, or the same as etcd-arg to its config.yaml. BYTES must be well above the size of the database, and the disk needs room for a second copy of it. The default is 2 GiB, and etcd advises at most 8 GiB (8589934592).',
+    ),
+    change(
+      'Start the servers that have stopped, then restart the others one at a time. Current releases disarm the alarm at their start.',
+    ),
+    listAlarms(setting),
+    change('If NOSPACE is still on, and no other alarm, disarm it.', etcdctl(setting, 'alarm disarm')),
+    look('Find out which objects fill the database, because the alarm returns at the new quota.'),
+  ];
+}
+
 export function freeQuota(setting: Setting): readonly Step[] {
+  if (isRancher(setting)) return raiseQuota(setting);
   return [
     listAlarms(setting),
     {

@@ -19,7 +19,7 @@ export const etcdGuide: Guide = {
     rke2: /^rke2(?:-server)?$|\brke2(?:\[\d+\]|-server\.service| is up| v1\.)|\/rancher\/rke2\/|\+rke2r\d/,
     k3s: /^k3s$|\bk3s(?:\[\d+\]|\.service| is up| v1\.)|\/rancher\/k3s\/|\+k3s\d/,
     'k3s-or-rke2':
-      /not a member of the etcd cluster|to etcd cluster \[|duplicate node name found|cluster-reset|Failed to test data store|finish joining etcd|\d-k3s\d/,
+      /not a member of the etcd cluster|to etcd cluster \[|duplicate node name found|cluster-reset|Failed to test data store|finish joining etcd|Alarm on etcd |disarm etcd alarms|NOSPACE disarm|Errors present on etcd cluster|\d-k3s\d/,
     kubeadm: /\/etc\/kubernetes\/pki\/etcd\//,
     swarm: /\bmodule=(?:node\/)?raft\b|\/docker\/swarm\/|\bswarmkit\b|\braft_id=/,
   },
