@@ -211,7 +211,7 @@ export class NodeServer {
     }
   }
 
-  /** Uses the files of the certificates for new connections if they have changed. Called regularly. */
+  /** Uses the files of the certificates for new connections if they have changed, without waiting for the next regular check. */
   async reloadCertificates(): Promise<void> {
     await this.#renewal?.reload();
   }

@@ -8,6 +8,7 @@ import {
   type HttpResponse,
   NoResponseError,
 } from '../../adapter/server/net/http-client.ts';
+import type { ServerSignature } from '../../adapter/server/net/own-answers.ts';
 import { formatValue } from './byte-text.ts';
 import type { EtcdLogin, EtcdUser } from './etcd-login.ts';
 import { describeOldEtcd } from './etcd-version.ts';
@@ -137,6 +138,13 @@ const detailsSchema = v.pipe(
 );
 export type EtcdDetails = v.InferOutput<typeof detailsSchema>;
 
+/** A member tells its version without a login, a leader or the gateway. */
+const signature: ServerSignature = {
+  name: 'etcd',
+  path: '/version',
+  isOwnAnswer: ({ body }) => v.safeParse(v.pipe(v.string(), v.parseJson(), versionSchema), body).success,
+};
+
 export interface EtcdClientOptions extends Pick<HttpClientOptions, 'urls' | 'tls'> {
   /** Left out if the command has no option for a user. */
   readonly login?: EtcdLogin | undefined;
@@ -153,9 +161,9 @@ export class EtcdClient {
 
   constructor({ login, ...options }: EtcdClientOptions) {
     this.#login = login;
-    this.#requests = new HttpClient({ ...options, timeoutMs: REQUEST_TIMEOUT_MS });
+    this.#requests = new HttpClient({ ...options, signature, timeoutMs: REQUEST_TIMEOUT_MS });
     const onDisconnected = (): void => this.onDisconnected();
-    this.#status = new HttpClient({ ...options, timeoutMs: STATUS_TIMEOUT_MS, onDisconnected });
+    this.#status = new HttpClient({ ...options, signature, timeoutMs: STATUS_TIMEOUT_MS, onDisconnected });
   }
 
   /** Rejects if the member does not answer, or if its Raft node does not run yet. */

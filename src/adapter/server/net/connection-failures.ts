@@ -3,8 +3,11 @@ type Failure = Error & { readonly code?: string };
 /** The failures of a connection that can come from a mistake in its TLS options. A server with TLS resets a client without it. */
 type ErrorKind = 'unknown-authority' | 'needs-certificate' | 'wrong-name' | 'wrong-time' | 'no-tls' | 'reset';
 
-/** `needs-tls`: the address has `http`, but answers a TLS handshake. `silent`: the time limit of the request has passed. */
-export type FailureKind = ErrorKind | 'needs-tls' | 'silent';
+/**
+ * `needs-tls`: the address has `http`, but drops a request and answers a TLS handshake. `foreign-answer`: it has `http`, and something
+ * other than the server answers. `silent`: the time limit of the request has passed.
+ */
+export type FailureKind = ErrorKind | 'needs-tls' | 'foreign-answer' | 'silent';
 
 export function classifyFailure({ code = '', message }: Failure): ErrorKind | undefined {
   if (/^UNABLE_TO_|SELF_SIGNED|^CERT_SIGNATURE_FAILURE$/.test(code)) return 'unknown-authority';

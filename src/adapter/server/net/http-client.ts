@@ -6,7 +6,9 @@ import { tokenFor, type TokenSource } from '../../protocol/token-source.ts';
 import { problemTypeOf } from './problem.ts';
 import { classifyFailure, describeFailure, type FailureKind } from './connection-failures.ts';
 import { lookupHost } from './host-resolver.ts';
+import { type ServerSignature, whitewaterSignature } from './own-answers.ts';
 import { PlainAddresses } from './plain-addresses.ts';
+import { readBody } from './read-body.ts';
 import type { TlsCredentials } from '../config/tls-files.ts';
 import { isError } from '../../../core/base/errors.ts';
 
@@ -22,6 +24,8 @@ export interface HttpClientOptions {
   readonly urls: readonly string[];
   readonly token?: TokenSource;
   readonly tls?: Partial<TlsCredentials> | undefined;
+  /** The server that must answer at a plain address before it gets a request. Default: Whitewater. */
+  readonly signature?: ServerSignature;
   /** The prefix of `ca`, `cert` and `key` in advice. Default: `--`. */
   readonly tlsPrefix?: string;
   /** Time limit for the start of a response, and then for each further part, milliseconds. Default: 10,000. */
@@ -46,6 +50,8 @@ const CONNECT_TIMEOUT_MS = 2_000;
 /** If a node has not answered `/ready` after this time, the next one is asked too. */
 const NEXT_PROBE_MS = 250;
 const MAX_RESPONSE_BYTES = 2 ** 30;
+/** A longer answer to a probe is not the server's own, so its body is not read. */
+const MAX_PROBE_BYTES = 16_384;
 const TIMEOUT_MS = 10_000;
 
 export interface HttpRequest {
@@ -61,6 +67,12 @@ export interface HttpRequest {
   readonly tls?: TlsOptions;
   /** Takes the body of a successful response as it arrives. The response then has an empty body. */
   readonly onBody?: (body: AsyncIterable<Buffer>) => Promise<void>;
+}
+
+interface Exchange extends HttpRequest {
+  readonly timeoutMs: number;
+  /** It asks for the route of the signature. The time limit then covers the whole response. */
+  readonly isProbe?: boolean;
 }
 
 export interface HttpResponse {
@@ -96,20 +108,17 @@ export class HttpClient {
   readonly #options: HttpClientOptions;
   readonly #agents: { readonly http: HttpAgent; readonly https: HttpsAgent };
   readonly #plain: PlainAddresses;
+  readonly #probePath: string;
   /** The index of the URL that answered last. */
   #current = 0;
 
   constructor(options: HttpClientOptions) {
     this.#options = options;
-    const { keepAlive = true, tlsPrefix = '--' } = options;
+    const { keepAlive = true, tlsPrefix = '--', signature = whitewaterSignature } = options;
     const settings = { keepAlive, lookup: lookupHost };
     this.#agents = { http: new HttpAgent(settings), https: new HttpsAgent({ ...settings, ...options.tls }) };
-    const ask = (url: string, timeoutMs: number): Promise<HttpResponse | NoResponseError> =>
-      this.#exchange(url, { method: 'GET', path: '/ready', timeoutMs }).catch((error: unknown) => {
-        if (error instanceof NoResponseError) return error;
-        throw error;
-      });
-    this.#plain = new PlainAddresses(ask, tlsPrefix);
+    this.#probePath = signature.path;
+    this.#plain = new PlainAddresses((url, timeoutMs) => this.#probe(url, timeoutMs), signature, tlsPrefix);
   }
 
   /** The URL that answered last, or the first one. */
@@ -150,8 +159,7 @@ export class HttpClient {
         const canRepeat = prefersReadyNode && request.method === 'GET' && request.onBody === undefined;
         if (!error.wasNeverSent && !canRepeat) throw error;
         needsReadyNode ||= !error.wasNeverSent || (prefersReadyNode && error.kind === 'silent');
-        // The need for TLS says more than another node that is down.
-        if (lastError.kind !== 'needs-tls' || !error.wasNeverSent) lastError = error;
+        if (!error.wasNeverSent || rankAdvice(error) >= rankAdvice(lastError)) lastError = error;
       }
     }
     if (refusal !== undefined) return refusal;
@@ -184,9 +192,10 @@ export class HttpClient {
     let readyAt: number | undefined;
     const { promise: ready, resolve: onReady } = Promise.withResolvers<void>();
     const ask = async (at: number): Promise<void> => {
-      const status = await this.#probe(this.#options.urls[at] ?? '');
-      if (status !== undefined) responding.add(at);
-      if (status !== 200) return;
+      const answer = await this.#probe(this.#options.urls[at] ?? '', CONNECT_TIMEOUT_MS);
+      if (answer instanceof NoResponseError) return;
+      responding.add(at);
+      if (answer.status !== 200) return;
       readyAt ??= at;
       onReady();
     };
@@ -202,23 +211,14 @@ export class HttpClient {
     return at === undefined ? undefined : { at, isReady: readyAt !== undefined };
   }
 
-  /** Returns the status of `/ready`, or undefined without a response. It sends no token, because the route needs none. */
-  #probe(url: string): Promise<number | undefined> {
-    return new Promise((resolve) => {
-      const sent = this.#open(url, '/ready', { headers: {} });
-      const timer = setTimeout(() => sent.destroy(), CONNECT_TIMEOUT_MS);
-      let status: number | undefined;
-      sent.on('response', (response) => {
-        status = response.resume().statusCode ?? 0;
-        this.#plain.learn(url, { status, headers: response.headers });
-      });
-      sent.on('error', () => (status = undefined));
-      sent.on('close', () => {
-        clearTimeout(timer);
-        resolve(status);
-      });
-      sent.end();
-    });
+  /** Asks for the route of the signature. It sends no token, because that route needs none. */
+  #probe(url: string, timeoutMs: number): Promise<HttpResponse | NoResponseError> {
+    return this.#exchange(url, { method: 'GET', path: this.#probePath, timeoutMs, isProbe: true }).catch(
+      (error: unknown) => {
+        if (error instanceof NoResponseError) return error;
+        throw error;
+      },
+    );
   }
 
   /**
@@ -258,6 +258,7 @@ export class HttpClient {
           reject(new NoResponseError(`${url} refused the request (status ${response.statusCode ?? 0}).`, true));
           return;
         }
+        this.#plain.noteAnswer(url, { status: 200, headers: response.headers, body: '' }, response.socket);
         let rest = '';
         response.setEncoding('utf8').on('data', (text: string) => {
           const lines = (rest + text).split('\n');
@@ -337,8 +338,8 @@ export class HttpClient {
   }
 
   /** Sends the request as it is. `waitedMs` counts towards the time limit for the start of the response. */
-  #exchange(url: string, request: HttpRequest & { readonly timeoutMs: number }, waitedMs = 0): Promise<HttpResponse> {
-    const { method, path, headers, body, onBody, timeoutMs } = request;
+  #exchange(url: string, request: Exchange, waitedMs = 0): Promise<HttpResponse> {
+    const { method, path, headers, body, onBody, timeoutMs, isProbe = false } = request;
     const {
       maxResponseBytes = MAX_RESPONSE_BYTES,
       connectTimeoutMs = CONNECT_TIMEOUT_MS,
@@ -368,12 +369,27 @@ export class HttpClient {
         sent.on('socket', (socket) => socket.connecting && socket.once('close', onDisconnected));
       }
       sent.on('response', (response) => {
+        const { statusCode: status = 0, headers: received, socket } = response;
+        if (isProbe) {
+          readBody(response.on('error', fail), MAX_PROBE_BYTES, (whole) => {
+            clearTimeout(timer);
+            const answer = { status, headers: received, body: whole?.toString('utf8') ?? '' };
+            this.#plain.learn(url, answer, socket);
+            resolve(answer);
+            if (whole === undefined) sent.destroy();
+          });
+          return;
+        }
+        const finish = (text: string): void => {
+          const answer = { status, headers: received, body: text };
+          this.#plain.noteAnswer(url, answer, socket);
+          resolve(answer);
+        };
         clearTimeout(timer);
-        if (onBody !== undefined && response.statusCode === 200) {
+        if (onBody !== undefined && status === 200) {
           response.setTimeout(timeoutMs, () => response.destroy(new Error(`silent for ${timeoutMs} ms`)));
-          const { statusCode: status, headers: received } = response;
           onBody(response).then(
-            () => resolve({ status, headers: received, body: '' }),
+            () => finish(''),
             (error: unknown) => {
               const broken = response.errored;
               if (broken !== null && broken === error) fail(broken);
@@ -394,13 +410,18 @@ export class HttpClient {
         response.on('error', fail);
         response.on('end', () => {
           clearTimeout(timer);
-          const text = Buffer.concat(chunks).toString('utf8');
-          resolve({ status: response.statusCode ?? 0, headers: response.headers, body: text });
+          finish(Buffer.concat(chunks).toString('utf8'));
         });
       });
       sent.end(body);
     });
   }
+}
+
+/** The need for TLS says more than a foreign answer, and both say more than another node that is down. */
+function rankAdvice({ kind }: NoResponseError): number {
+  if (kind === 'needs-tls') return 2;
+  return kind === 'foreign-answer' ? 1 : 0;
 }
 
 /**

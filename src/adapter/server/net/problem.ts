@@ -78,8 +78,10 @@ export function tooManyConnections(limit: number): Problem {
   return new Problem('not-executed', `All ${limit} connections of this node are in use.`);
 }
 
+const URI_PREFIX = 'urn:whitewater:problem:';
+
 export function problemUri(type: ProblemType): string {
-  return `urn:whitewater:problem:${type}`;
+  return URI_PREFIX + type;
 }
 
 interface ReceivedResponse {
@@ -97,6 +99,12 @@ export function problemTypeOf({ status, body }: ReceivedResponse): ProblemType |
   return Object.keys(problemTypes)
     .filter(isProblemType)
     .find((type) => problemUri(type) === parsed.output.type && problemTypes[type].status === status);
+}
+
+/** Returns true for a problem of any release, also if this one does not know its type. */
+export function hasProblemUri(body: string): boolean {
+  const parsed = v.safeParse(typedProblemSchema, body);
+  return parsed.success && parsed.output.type.startsWith(URI_PREFIX);
 }
 
 function isProblemType(name: string): name is ProblemType {
