@@ -17,7 +17,7 @@ The cluster has a random token. Open one of the printed addresses, which contain
 same user find it automatically. Scripts can read it from cluster.yml in the data folder, or set it with WHITEWATER_TOKEN.
 
 With --data, the next start continues with the same data and members. Without it, the cluster starts empty in a new folder below
-$XDG_STATE_HOME/whitewater/clusters (default: ~/.local/state), or in a temporary folder if that cannot be written.
+$XDG_STATE_HOME/whitewater/clusters (default: ~/.local/state), or in a temporary folder if that cannot be written or synced.
 If a client has written, the command keeps that folder, and prints how to continue or delete it. Otherwise it deletes the folder at the end.
 
 To add a node, run whitewater member add; its process starts here. The nodes ignore WHITEWATER_DATA, WHITEWATER_CLUSTER and WHITEWATER_TLS_*.

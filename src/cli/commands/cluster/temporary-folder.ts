@@ -1,5 +1,5 @@
 import { existsSync, rmSync } from 'node:fs';
-import { mkdtemp, readdir } from 'node:fs/promises';
+import { mkdtemp, readdir, rmdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isNodeName } from '../../../adapter/server/config/cluster-config.ts';
@@ -86,7 +86,10 @@ async function createInStateFolder(prefix: string): Promise<string> {
   const parent = join(stateFolder(), 'clusters');
   await makeFolder(parent);
   const path = await mkdtemp(join(parent, prefix));
-  // A power failure must not lose the new name. Some file systems cannot sync a folder.
-  await syncFolder(parent).catch(() => undefined);
+  // A power failure must not lose the new name. Nodes also refuse a file system that cannot sync folders.
+  await syncFolder(parent).catch(async (error: unknown) => {
+    await rmdir(path);
+    throw error;
+  });
   return path;
 }

@@ -1,12 +1,13 @@
 import { ClassicLevel } from 'classic-level';
 import type * as fs from 'node:fs/promises';
-import { mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { mkdir, mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { dirname, join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { NodeDisk } from '../../../../src/adapter/server/disk/node-disk.ts';
 import { replaceFile } from '../../../../src/adapter/server/system/durable-writes.ts';
 import { describeFolderError } from '../../../../src/adapter/server/system/system-errors.ts';
+import { TemporaryFolder } from '../../../../src/cli/commands/cluster/temporary-folder.ts';
 import { runInProcess } from '../../../cli/run-in-process.ts';
 import { isPosix } from '../../../support/platform.ts';
 
@@ -117,6 +118,20 @@ describe.runIf(isPosix)('On a file system that cannot sync folders', () => {
     await mkdir(join(root, 'new'));
     const error = await replaceFile(join(root, 'new', 'cluster.yml'), '').catch((thrown: unknown) => thrown);
     expect(describeFolderError(root, error)).toMatch(WORDS);
+  });
+
+  it('a cluster without --data leaves the state folder for the temporary folder', async () => {
+    vi.stubEnv('XDG_STATE_HOME', join(root, 'state'));
+    vi.stubEnv('TMPDIR', root);
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const ignore = (): void => undefined;
+    const created = await TemporaryFolder.create(
+      { prefix: 'cluster-', options: [], ownFiles: [], isUnused: () => true },
+      { out: ignore, note: ignore, progress: ignore, dim: String, readInput: () => Promise.resolve(Buffer.alloc(0)) },
+    );
+    const left = await readdir(join(root, 'state/whitewater/clusters'));
+    await created.close();
+    expect({ parent: dirname(created.path), left }).toEqual({ parent: root, left: [] });
   });
 
   it('recover does not blame the folder that it copies', async () => {
