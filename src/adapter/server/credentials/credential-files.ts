@@ -16,6 +16,13 @@ export const PEER_SECRET = 'peer-secret';
 export const CLIENT_TOKEN = 'client-token';
 /** The name of the folder with the certificates that nodes have issued for themselves. */
 export const CERTIFICATES = 'certificates';
+/** The certificate of the authority in the data folder, for clients. */
+export const AUTHORITY_FILE = join(CERTIFICATES, 'ca.pem');
+
+/** The file with a node's certificate and its key. It is one file, so that a crash cannot part them. */
+export function certificateFileOf(id: NodeId): string {
+  return join(CERTIFICATES, `${id}.pem`);
+}
 
 /** How long a node waits for the start of another one in its data folder, and how often it looks, milliseconds. */
 const MAX_TURN_WAIT_MS = 120_000;
@@ -104,7 +111,9 @@ export class CredentialFiles {
         throw new LostRaceError(`${path} exists already.`, { cause });
       }
     }
-    await this.#finishTurn();
+    // A killed start leaves its drafts, and this one may not have needed the same files. Those of other nodes can be in use.
+    const names = [PEER_SECRET, CLIENT_TOKEN, AUTHORITY_FILE, certificateFileOf(this.#id)];
+    await this.#finishTurn(names.map((name) => this.#draftOf(name)));
   }
 
   /** Discards what is not committed, and lets other starts replace the files. */
@@ -115,10 +124,14 @@ export class CredentialFiles {
 
   async #stage(name: string, text: string, mayReplace: boolean): Promise<void> {
     const path = this.pathOf(name);
-    const draft = `${path}.${this.#id}`;
+    const draft = this.#draftOf(name);
     this.#staged.push({ path, draft, mayReplace });
     await makeFolder(dirname(path));
     await replaceFile(draft, text);
+  }
+
+  #draftOf(name: string): string {
+    return `${this.pathOf(name)}.${this.#id}`;
   }
 
   async #findUsers(name: string): Promise<readonly NodeId[]> {
@@ -139,10 +152,11 @@ export class CredentialFiles {
     }
   }
 
-  async #finishTurn(): Promise<void> {
-    const drafts = this.#staged.splice(0).flatMap(({ draft }) => [draft, `${draft}.new`]);
-    // A draft that stays does no harm, and the next start of this node overwrites it.
-    await Promise.allSettled(drafts.map((draft) => rm(draft, { force: true })));
+  async #finishTurn(drafts: readonly string[] = this.#staged.map(({ draft }) => draft)): Promise<void> {
+    this.#staged.length = 0;
+    // If a draft stays, the next start of this node deletes it.
+    const paths = drafts.flatMap((draft) => [draft, `${draft}.new`]);
+    await Promise.allSettled(paths.map((path) => rm(path, { force: true })));
     this.#endTurn?.();
     this.#endTurn = undefined;
   }

@@ -1,14 +1,10 @@
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
-import { join } from 'node:path';
 import { errorMessage } from '../../../core/base/errors.ts';
 import type { NodeId } from '../../../core/raft/types.ts';
 import type { Authority, ClusterConfig } from '../config/cluster-config.ts';
 import { checkCertificates, checkKey, type TlsCredentials } from '../config/tls-files.ts';
-import { CERTIFICATES, type CredentialFiles } from './credential-files.ts';
-
-/** The certificate of the authority in the data folder, for clients. */
-export const AUTHORITY_FILE = join(CERTIFICATES, 'ca.pem');
+import { AUTHORITY_FILE, certificateFileOf, type CredentialFiles } from './credential-files.ts';
 
 /** For probes and tunnels, if the node listens there too. */
 const LOOPBACK_HOSTS = ['localhost', '127.0.0.1', '::1'];
@@ -35,8 +31,7 @@ export async function prepareCertificate(
   const stored = await files.read(AUTHORITY_FILE);
   const isSame = stored !== undefined && unifyLineEnds(stored) === unifyLineEnds(ca);
   await files.replace(AUTHORITY_FILE, isSame ? stored : ca, 'authority');
-  // One file, so that a crash cannot part the certificate from its key.
-  const name = join(CERTIFICATES, `${id}.pem`);
+  const name = certificateFileOf(id);
   // A name in a certificate has no final dot (RFC 5280, 4.2.1.6). Clients drop it from the host before they compare.
   const hosts = nodes.get(id)?.addresses.map(({ host }) => host.replace(/\.$/, '')) ?? [];
   const kept = await files.read(name);

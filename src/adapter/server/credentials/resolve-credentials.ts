@@ -2,9 +2,9 @@ import { hkdfSync, randomBytes } from 'node:crypto';
 import type { NodeId } from '../../../core/raft/types.ts';
 import type { ClusterConfig, TlsFiles } from '../config/cluster-config.ts';
 import { readTlsFiles, type TlsCredentials } from '../config/tls-files.ts';
-import { CLIENT_TOKEN, type CredentialFiles, PEER_SECRET } from './credential-files.ts';
+import { AUTHORITY_FILE, CLIENT_TOKEN, type CredentialFiles, PEER_SECRET } from './credential-files.ts';
 import type { Credentials } from './credentials.ts';
-import { AUTHORITY_FILE, type CertificateIssuer, prepareCertificate } from './own-certificate.ts';
+import { type CertificateIssuer, prepareCertificate } from './own-certificate.ts';
 
 /** A file of `tls` cannot be used. */
 export class TlsFileError extends Error {}

@@ -135,6 +135,20 @@ describe('A RaftStore without a token', () => {
     expect(starts.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected']);
   });
 
+  it('deletes the drafts that a killed start of the same node has left, and no other file', async () => {
+    await (await start('n1')).close();
+    const before = await readCredentials();
+    await mkdir(join(folder, 'certificates'));
+    const drafts = ['peer-secret', 'client-token', 'certificates/ca.pem', 'certificates/n1.pem'].flatMap((name) => [
+      `${name}.n1`,
+      `${name}.n1.new`,
+    ]);
+    const others = { 'peer-secret.n11': 'text', 'notes.n1': 'text', 'certificates/notes.n1': 'text' };
+    for (const name of [...drafts, ...Object.keys(others)]) await writeFile(join(folder, name), 'text');
+    await start('n1');
+    expect(await readCredentials()).toEqual({ ...before, ...others });
+  });
+
   it('refuses an empty secret, which a power failure can cause', async () => {
     await mkdir(folder);
     await writeFile(join(folder, 'peer-secret'), '');
