@@ -4,6 +4,7 @@
 import { existsSync } from 'node:fs';
 import { isWritable } from '../install/writable.mjs';
 import { root } from '../root.mjs';
+import { findTypeScriptObstacle } from '../typescript-obstacle.mjs';
 import { isBundleFresh } from './check-bundle.mjs';
 import { checkSite } from './check-site.mjs';
 
@@ -33,17 +34,16 @@ export async function refreshBuilds(command, build = inThisProcess) {
   const hasBundle = existsSync(`${root}dist-node/whitewater.mjs`);
   if (!existsSync(`${root}node_modules/vite`) || !isWritable()) {
     if (hasBundle) return undefined;
-    const { findPathObstacle } = await import('./obstacles.ts');
     return (
-      findPathObstacle() ??
+      findTypeScriptObstacle() ??
+      (await import('./obstacles.ts')).findPathObstacle() ??
       `The command is not built yet: run npm install in ${root} first, as the owner of that folder.`
     );
   }
   const site = ['play', 'host', 'join'].includes(command ?? '') ? await checkSite() : 'fresh';
   const hasFreshBundle = await isBundleFresh();
   if (hasFreshBundle && site === 'fresh') return undefined;
-  const { findObstacle } = await import('./obstacles.ts');
-  const obstacle = findObstacle();
+  const obstacle = findTypeScriptObstacle() ?? (await import('./obstacles.ts')).findObstacle();
   if (obstacle !== undefined) {
     if (site === 'missing' || !hasBundle) return obstacle;
     console.error(`${obstacle} Until then the earlier build is used.`);

@@ -148,10 +148,37 @@ describe('a due build that cannot work', () => {
     expect(await ended).toEqual({ code: 0, output: 'built\n' });
   });
 
-  it('says so if Node.js runs no TypeScript', async () => {
-    const output =
-      'Whitewater needs a Node.js that runs TypeScript; this one is built without that, or has it turned off.\n';
-    expect(await (await start([], { NODE_OPTIONS: '--no-strip-types' })).ended).toEqual({ code: 1, output });
+  describe.each(['with --no-strip-types', 'below node_modules'])('%s', (place) => {
+    const nested = join(folder, 'node_modules/clone');
+    const isNested = place === 'below node_modules';
+    const sentence = isNested
+      ? `Whitewater cannot run its scripts in ${nested}${sep}, because Node.js runs no TypeScript below node_modules: move the folder.`
+      : 'Whitewater needs a Node.js that runs TypeScript; this one is built without that, or has it turned off.';
+    const run = async (script: string): Promise<unknown> => {
+      if (!isNested) return (await start([], { NODE_OPTIONS: '--no-strip-types' }, script)).ended;
+      await mkdir(dirname(nested));
+      await rename(checkout, nested);
+      return (await start([], {}, join(nested, script))).ended;
+    };
+
+    it.each([false, true])('is explained by the command in one sentence (has packages: %s)', async (hasPackages) => {
+      if (hasPackages) await installBundler('');
+      expect(await run('bin/whitewater.mjs')).toEqual({ code: 2, output: `${sentence}\n` });
+    });
+
+    it.each(['scripts/start.mjs', 'scripts/machine.mjs', 'scripts/test/test.mjs'])(
+      'is explained by %s in one sentence',
+      async (script) => {
+        expect(await run(script)).toEqual({ code: 1, output: `${sentence}\n` });
+      },
+    );
+
+    it('leaves the earlier build of the command in use', async () => {
+      await installBundler('');
+      await writeFiles({ 'dist-node/whitewater.mjs': 'export const main = () => undefined;' });
+      const output = `${sentence} Until then the earlier build is used.\n`;
+      expect(await run('bin/whitewater.mjs')).toEqual({ code: 0, output });
+    });
   });
 
   it('leaves the earlier site served in a path with #', async () => {
