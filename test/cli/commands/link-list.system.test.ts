@@ -43,7 +43,24 @@ describe('A table without a sure column of names', () => {
     },
   );
 
-  it('takes the names from its only column of text', async () => {
+  it.each(['Partner', 'Lab partner', 'Worked with', 'Reviewer', 'Pari', 'Comment', 'Submitted by (partner)'])(
+    'takes no names from its only column of text if that is titled %s',
+    async (title) => {
+      const heading = `Timestamp,${title},Link\n2026/03/01 9:15:02`;
+      const list = `${heading},Bob Ray,${A}\n2026/03/01 9:16:00,Ann Lee,`;
+      expect(await read(list)).toEqual(['2||A', '3||-']);
+      const { note, links } = readLinkList(list);
+      expect(note).toMatch(/^No title in line 1 shows which column names the student/);
+      expect(links[0]?.cells).toContainEqual(expect.objectContaining({ title, text: 'Bob Ray', isInName: false }));
+      expect(await read(`${heading},Ray, Bob,${A}`)).toEqual(['2||A']);
+    },
+  );
+
+  it('takes no names from the column of partners if the students have left their own column empty', async () => {
+    expect(await read(`Submitted by,Partner,Link\n,Bob Ray,${A}`)).toEqual(['2||A']);
+  });
+
+  it('takes the names from its only column of text if its title means the sender', async () => {
     const list = `Timestamp,Submitted by,Remark,Link\n2026/03/01 9:15:02,Ann Lee,,${A}`;
     expect(await read(list)).toEqual(['2|Ann Lee|A']);
   });

@@ -14,6 +14,9 @@ const NAME_OR_STUDENT = new RegExp(`${NAME.source}|^student$`, 'i');
 const TIME = /^(?:timestamp|zeitstempel|horodateur|marca temporal)$/i;
 /** These identify a student who left the name empty. */
 const IDENTITY = /^(?:student|(?:student|user)?[ _-]?id|student number|e-?mail(?:[ -]ad+resse?)?)$/i;
+/** These name the student if no other column has text. Any other title can mean another person, as `Partner` or `Worked with` does. */
+const SENDER =
+  /^(?:(?:submitted|handed in|sent) by|submitter|sender|from|author|participant|who(?: are you)?|login|matrikelnummer|(?:matriculation|candidate|roll) number)$/i;
 const LINK = /^(?:your )?(?:links?|url)$/i;
 const COMMENT = /^(?:comments?|notes?|remarks?)$/i;
 /** The remark of a title starts at its first bracket. */
@@ -41,10 +44,12 @@ export function isColumnHeading({ cells }: ListRow, first: ListRow | undefined):
   const words = cells.map((cell) => (first?.cells.includes(cell) === true ? '' : readTitle(cell)));
   // These words can also follow a student's name, as in `Bob,email`.
   const isWeak = (word: string): boolean => IDENTITY.test(word) || LINK.test(word);
+  // The cells of a row leave out the empty ones.
+  const allBelow = Array.from(splitCells(first?.written ?? ''), ({ text }) => text);
+  const isAboveLink = (at: number): boolean =>
+    [first?.cells[at], allBelow[at]].some((cell) => looksLikeLink(cell ?? ''));
   return (
-    words.some(
-      (word, at) => NAME.test(word) || TIME.test(word) || (LINK.test(word) && looksLikeLink(first?.cells[at] ?? '')),
-    ) ||
+    words.some((word, at) => NAME.test(word) || TIME.test(word) || (LINK.test(word) && isAboveLink(at))) ||
     isWeak(words[0] ?? '') ||
     words.filter(isWeak).length > 1
   );
@@ -89,7 +94,12 @@ export function readColumns(heading: ListRow, rows: readonly ListRow[]): NamedRo
     ),
   );
   const sureColumns = new Set([...nameColumns, ...identityColumns]);
-  const hasUnsureText = textColumns.difference(sureColumns).size > (hasStudents ? 0 : 1);
+  const senderColumns = new Set([...findColumns(SENDER), ...findColumns(/^$/)].filter((at) => !linkColumns.has(at)));
+  // The rows that do not fit the heading can be the only ones with text.
+  const hasOtherTitle = titles.some((title, at) => !linkColumns.has(at) && !TIME.test(title));
+  const hasUnsureText = hasStudents
+    ? !textColumns.isSubsetOf(sureColumns)
+    : textColumns.size > 1 || !textColumns.isSubsetOf(senderColumns) || (senderColumns.size === 0 && hasOtherTitle);
   const hasUnsureName = written.some((title, at) => NAME_OR_STUDENT.test(titles[at] ?? '') && hasUnknownRemark(title));
   const table = placed.map(({ row, cells, fits }): TableRow => {
     // All the text of a row would include a column that can name another person.
