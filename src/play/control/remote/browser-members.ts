@@ -18,7 +18,7 @@ const NO_STORAGE = 'This tab cannot be a member, because the browser blocks the 
 
 /**
  * Runs a member of a real cluster in a web worker with an IndexedDB database. After a reload, the tab is the same node again. The
- * database survives the tab and the browser, but in most browsers its last writes do not survive a power failure.
+ * database survives the tab and the browser, and its worker asks for strict durability, so that its writes also survive a power failure.
  */
 export const browserMembers: MemberFactory = {
   remembered(cluster) {
