@@ -9,6 +9,7 @@ import type { TimelineEvent } from '../../core/timeline/events/event.ts';
 import type { Origin } from '../../core/timeline/events/origin.ts';
 import type { Run, RunConfig } from '../../core/run/run.ts';
 import { durationOf } from '../../core/base/text.ts';
+import { describeTimeLeft, TimeLeft } from '../../core/base/time-left.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import { describeReadError } from '../../adapter/server/system/system-errors.ts';
 import { readLimited } from '../../adapter/server/system/read-limited.ts';
@@ -34,11 +35,18 @@ export interface Recording {
   readonly events: Iterable<readonly TimelineEvent[]>;
 }
 
-/** A run is played while its events are taken. With `recordsTurns` its events get the records of their turns. */
+interface ReplayOptions {
+  /** The events of a run get the records of their turns. */
+  readonly recordsTurns?: boolean;
+  /** The caller takes no events after this moment, so the progress counts up to it. */
+  readonly toUs?: number | undefined;
+}
+
+/** A run is played while its events are taken. */
 export function recordingOf(
   read: Extract<ReadFile, { type: 'run' | 'trace' }>,
   terminal: Terminal,
-  recordsTurns = false,
+  options: ReplayOptions = {},
 ): Recording {
   if (read.type === 'trace') return { ...read.trace, events: [read.trace.events] };
   const { run, remark } = read.run;
@@ -52,7 +60,7 @@ export function recordingOf(
     invariants: invariantNames,
     isPartial: false,
     ...(remark !== undefined && { remark }),
-    events: playWithProgress(run, terminal, recordsTurns),
+    events: playWithProgress(run, terminal, options),
   };
 }
 
@@ -63,8 +71,11 @@ const PROGRESS_MS = 250;
 function* playWithProgress(
   run: Run,
   terminal: Terminal,
-  recordsTurns: boolean,
+  { recordsTurns = false, toUs = Infinity }: ReplayOptions,
 ): Generator<readonly TimelineEvent[], void, void> {
+  const endUs = Math.min(run.untilUs, toUs);
+  const timeLeft = new TimeLeft();
+  let hasToldTime = false;
   let shownMs = performance.now();
   let playedUs = 0;
   try {
@@ -73,7 +84,15 @@ function* playWithProgress(
       playedUs = part.at(-1)?.atUs ?? playedUs;
       if (performance.now() - shownMs < PROGRESS_MS) continue;
       shownMs = performance.now();
-      terminal.progress(`Playing the run: ${durationOf(playedUs)} of ${durationOf(run.untilUs)}. Ctrl-C stops.`);
+      const leftMs = timeLeft.estimateMs(playedUs / endUs, shownMs);
+      // A pipe shows no progress, so there this note is the only sign that the command works.
+      if (leftMs !== undefined && !hasToldTime) {
+        hasToldTime = true;
+        terminal.note(
+          `Note: Playing ${durationOf(endUs)} of virtual time. At this speed, the rest takes ${describeTimeLeft(leftMs)}.\n`,
+        );
+      }
+      terminal.progress(`Playing the run: ${durationOf(playedUs)} of ${durationOf(endUs)}. Ctrl-C stops.`);
     }
   } finally {
     terminal.progress('');

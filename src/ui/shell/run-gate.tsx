@@ -5,6 +5,7 @@ import type { Playground } from '../state/store.ts';
 import { Button } from '../widgets/button.tsx';
 import { replaceAddress } from '../widgets/browser-history.ts';
 import { Translatable } from '../widgets/translatable.tsx';
+import { LongWait } from './long-wait.tsx';
 import './run-gate.css';
 
 export function useHasRun(): boolean {
@@ -114,6 +115,7 @@ function MissingRunMessage() {
             <Button onClick={() => actions.attempt(() => store.getState().control.pause())}>Stop</Button>
           )
         )}
+        {progress !== undefined && !isStalled && <LongWait share={progress.share} />}
       </div>
     </div>
   );

@@ -176,6 +176,33 @@ describe('whitewater check', () => {
     expect(shown[0]).toMatch(/^Playing the run: \d+ ms of 400 ms\. Ctrl-C stops\.$/);
     expect(shown.at(-1)).toBe('');
   });
+
+  /** Plays a run of a minute on a machine that needs `stepMs` between two looks at its clock. Returns the notes on the time. */
+  async function listTimeNotes(args: readonly string[], stepMs: number): Promise<readonly string[]> {
+    let nowMs = 0;
+    const clock = vi.spyOn(performance, 'now').mockImplementation(() => (nowMs += stepMs));
+    const notes: string[] = [];
+    const run = JSON.stringify({ ...(JSON.parse(files.run) as object), untilUs: 60_000_000 });
+    await runCommandLine([...args, '-'], '1.2.3', {
+      out: () => undefined,
+      note: (text) => void notes.push(text),
+      dim: (text) => text,
+      progress: () => undefined,
+      readInput: () => Promise.resolve(Buffer.from(run)),
+    }).finally(() => clock.mockRestore());
+    return notes.filter((note) => note.includes('At this speed'));
+  }
+
+  it.each(['check', 'export --format=csv'])('%s says once how long a replay of minutes takes', async (command) => {
+    expect(await listTimeNotes(command.split(' '), 2_500)).toEqual([
+      expect.stringMatching(/^Note: Playing 60\.00 s of virtual time\. .* the rest takes about \d+ minutes\.\n$/),
+    ]);
+    expect(await listTimeNotes(command.split(' '), 300)).toEqual([]);
+  });
+
+  it('export counts only the time up to --to', async () => {
+    expect(await listTimeNotes(['export', '--format=csv', '--to=5000'], 2_500)).toEqual([]);
+  });
 });
 
 it.each([

@@ -140,6 +140,22 @@ describe('A page whose run is not there yet', () => {
     if (opensRun) await page.getByRole('dialog', { name: 'Share and export' }).waitFor();
   });
 
+  it.each([
+    ['laptop', { width: 1366, height: 650 }],
+    ['phone', { width: 390, height: 664 }],
+  ])('tells on a %s how far a link of 300 days is, and how long the rest takes', async (name, viewport) => {
+    const untilUs = 300 * 24 * 3_600_000_000;
+    const link = encodeLink({ ...run, untilUs }, { moment: { atUs: untilUs } });
+    const { page } = await openPage({ path: `#${link}`, viewport });
+    const words = page.getByText(/^0\.0*[1-9]\d\d % · At this speed, the rest takes about \d+ \w+\.$/);
+    await words.waitFor();
+    const { x = -1, width = 0 } = (await words.boundingBox()) ?? {};
+    expect(x >= 0 && x + width <= viewport.width).toBe(true);
+    const folder = process.env['SCREENSHOTS'];
+    if (folder !== undefined) await page.screenshot({ path: join(folder, `long-link-${name}.png`) });
+    await page.close();
+  });
+
   it('shows no cluster if the code that restores does not load, and the next reload has the run', async () => {
     const page = await openWithRun();
     await page.route('**/restore-*.js', (route) => route.abort());

@@ -64,6 +64,7 @@ interface CheckFlags extends ReadOptions {
 const help = `
 The file can be a run, a timeline, a Raft trace (docs/reference/trace-format.md) or a ShiViz log. The command then checks every invariant for
 which the events suffice, and whether the requests of the clients are linearizable.
+A run is played again. If that will take more than a minute, a note on standard error says how long.
 
 A story (docs/learn/stories.md) is played in the simulator. The command checks each of its conditions.
 A challenge (docs/learn/challenges.md) is a story with a goal. The command plays its solution, which must reach the goal.

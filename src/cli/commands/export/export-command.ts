@@ -64,7 +64,8 @@ md is short for markdown. An output that ends in .html, .md, .csv, .mmd, .ndjson
 Kinds of events:
 ${eventKinds.map(({ id, meaning }) => `  ${id.padEnd(13)}${meaning}`).join('\n')}
 
-A run is played again. Before its last ${countOf(MAX_EXPORTED_EVENTS)} events, routine heartbeats are left out. Times are virtual milliseconds since the start.`;
+A run is played again. Before its last ${countOf(MAX_EXPORTED_EVENTS)} events, routine heartbeats are left out. Times are virtual milliseconds since the start.
+If the replay will take more than a minute, a note on standard error says how long.`;
 
 /** `whitewater export FILE --format NAME`: writes a run or a trace as a report, or for other tools. */
 export const addExportCommand: AddCommand = (program, terminal, exit) => {
@@ -136,11 +137,12 @@ async function exportFile(file: string, flags: ExportFlags, terminal: Terminal):
   const read = await readEvents(file, flags, terminal);
   if (typeof read === 'string') return fail(read);
   const { isReport = false } = formatOf(format);
+  const toUs = to === undefined ? undefined : to * 1_000;
   // A report explains the run as the page does, so it needs the records of the requests. It reads none of a turn.
   const recording =
     isReport && read.type === 'trace'
       ? { ...read.trace, events: [finishSteps(recoverRequestRecords(read.trace))] }
-      : recordingOf(read, terminal, isReport);
+      : recordingOf(read, terminal, { recordsTurns: isReport, toUs });
   if (recording.remark !== undefined) terminal.note(`Note: ${recording.remark}\n`);
   const names = Object.entries(recording.names).map(([node, name]) => `${node} is ${name}`);
   if (names.length > 0) terminal.note(`Note: ${listed(names)}.\n`);
@@ -148,7 +150,6 @@ async function exportFile(file: string, flags: ExportFlags, terminal: Terminal):
     maxEvents: MAX_EXPORTED_EVENTS,
     ...(recording.origin === 'real' && { termHues: huesByNumber }),
   });
-  const toUs = to === undefined ? undefined : to * 1_000;
   const seen = new Set<string>();
   for (const part of recording.events) {
     for (const { actor, atUs } of part) if (atUs <= (toUs ?? Infinity)) seen.add(actor);
