@@ -169,6 +169,10 @@ describe('a gossip key', () => {
     expectCause(answer(line), `gossip-key-${kind}`, 'server/serf.keyring');
   });
 
+  it('has a step for a cluster whose working agents have no key', () => {
+    expect(stepsText(answer(received(encrypted)))).toContain('If those have no key, remove the setting');
+  });
+
   it('explains why a server has no member list', () => {
     const alone = hclog('WARN', 'agent.server.raft: no known peers, aborting election');
     expect(answer(alone, received(plain))?.cause?.id).toBe('gossip-key-missing-there');
@@ -202,6 +206,7 @@ describe('a server of Vault that is not initialized', () => {
     ['says so between attempts to unseal', [noKeys, empty, noKeys], 'seen'],
     ['prints its banner last', [starts, empty, banner], 'seen'],
     ['tried to join only before its restart', [starts, joins, starts, empty], 'seen'],
+    ['says so again after lines that are cut out', [empty, '...', empty], 'seen'],
     ['only lacks stored keys', [noKeys], 'inferred'],
   ])('is named if it %s', (_, lines, basis) => {
     const found = answer(...lines);
@@ -218,6 +223,7 @@ describe('a server of Vault that is not initialized', () => {
     ['is initialized afterwards', [empty, core('security barrier initialized: stored=1 shares=5 threshold=3')]],
     ['is unsealed afterwards', [noKeys, core('vault is unsealed')]],
     ['has started again', [empty, banner, starts]],
+    ['can have joined in lines that are cut out', [starts, empty, '...', core('a line that says nothing')]],
   ])('is not named if it %s', (_, lines) => {
     expect(idsIn(answer(...lines))).not.toContain('uninitialized');
   });

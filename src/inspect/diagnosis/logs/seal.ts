@@ -28,8 +28,11 @@ export class Seal {
   #phase: 'started' | 'uninitialized' | 'stopping' | undefined;
 
   add(spot: Spot, facts: readonly Fact[]): void {
-    // The unsealing can be among the lines that are cut out.
-    if (spot.line.isAfterGap === true && this.sealed !== undefined) this.sealed = { ...this.sealed, how: 'possible' };
+    if (spot.line.isAfterGap === true) {
+      // The unsealing, the joining or the initialization can be among the lines that are cut out.
+      this.sealed &&= { ...this.sealed, how: 'possible' };
+      this.#uninitialized = undefined;
+    }
     for (const fact of facts) {
       if (fact.type === 'joining') this.#hasGoneFurther = true;
       if (fact.type === 'seal') this.#change(fact.state, spot);
