@@ -13,26 +13,35 @@ interface Sample {
 /**
  * Estimates how long a replay will still take. Equal parts of a run do not cost the same: a day in which all nodes are down takes no
  * time, and a second under load takes much. So the estimate uses only the speed of the last stretch, and its words must say so.
+ *
+ * A replay also stands still while its tab is frozen, its process is stopped or the machine sleeps. So a single wait of a whole stretch
+ * between two samples counts as a pause, and the measurement starts again. Only a second such wait in a row shows that the job is slow.
  */
 export class TimeLeft {
   #startedMs = 0;
   #stretch: Sample | undefined;
-  #share = 0;
+  #last: Sample | undefined;
+  #wasLate = false;
   #leftMs: number | undefined;
 
   /** Takes the share that is done, 0 to 1. A lower share than before begins another job. Returns undefined unless the job is long. */
   estimateMs(share: number, nowMs: number): number | undefined {
-    if (this.#stretch === undefined || share < this.#share) {
-      this.#startedMs = nowMs;
-      this.#stretch = { nowMs, share };
+    const isNewJob = share < (this.#last?.share ?? Infinity);
+    const waitedMs = nowMs - (this.#last?.nowMs ?? nowMs);
+    const isLate = !isNewJob && waitedMs >= STRETCH_MS;
+    const hasPaused = isLate && !this.#wasLate;
+    this.#last = { nowMs, share };
+    this.#wasLate = isLate;
+    if (this.#stretch === undefined || isNewJob || hasPaused) {
+      this.#startedMs = hasPaused ? this.#startedMs + waitedMs : nowMs;
+      this.#stretch = this.#last;
       this.#leftMs = undefined;
     }
-    this.#share = share;
     const [tookMs, gained] = [nowMs - this.#stretch.nowMs, share - this.#stretch.share];
     if (tookMs >= STRETCH_MS && gained > 0) {
       const leftMs = (tookMs * (1 - share)) / gained;
       this.#leftMs = nowMs - this.#startedMs + leftMs > LONG_MS ? leftMs : undefined;
-      this.#stretch = { nowMs, share };
+      this.#stretch = this.#last;
     }
     return this.#leftMs;
   }

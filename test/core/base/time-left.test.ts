@@ -23,6 +23,30 @@ it('A part of the run that took no time does not shorten the estimate', () => {
   expect(estimate(10, (second) => (second === 0 ? 0 : 0.99 + second / 100_000)).at(-1)).toBe(990);
 });
 
+/** The estimates of a job of `seconds` that stands still for an hour after its tenth second, in seconds. */
+function estimateWithPause(seconds: number): readonly (number | undefined)[] {
+  const timeLeft = new TimeLeft();
+  return Array.from({ length: 30 }, (_, second) => {
+    const leftMs = timeLeft.estimateMs(second / seconds, (second + (second > 10 ? 3_600 : 0)) * 1_000);
+    return leftMs === undefined ? undefined : Math.round(leftMs / 1_000);
+  });
+}
+
+it('A pause, as of a frozen tab or a machine that sleeps, does not make a short job long', () => {
+  expect(new Set(estimateWithPause(30))).toEqual(new Set([undefined]));
+});
+
+it('A pause does not lengthen the estimate', () => {
+  const estimates = estimateWithPause(600);
+  expect(Math.max(...estimates.map((seconds) => seconds ?? 0))).toBe(595);
+  expect(estimates.at(-1)).toBe(574);
+});
+
+it('A job whose steps are all slow has an estimate', () => {
+  const timeLeft = new TimeLeft();
+  expect([0, 1, 2].map((step) => timeLeft.estimateMs(step / 16, step * 20_000)).at(-1)).toBe(280_000);
+});
+
 it('A job that does not advance has no estimate', () => {
   expect(estimate(100, () => 0).at(-1)).toBeUndefined();
 });
