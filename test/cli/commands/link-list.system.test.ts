@@ -60,8 +60,23 @@ describe('A table without a sure column of names', () => {
     expect(await read(`Submitted by,Partner,Link\n,Bob Ray,${A}`)).toEqual(['2||A']);
   });
 
-  it('takes the names from its only column of text if its title means the sender', async () => {
-    const list = `Timestamp,Submitted by,Remark,Link\n2026/03/01 9:15:02,Ann Lee,,${A}`;
+  it.each([
+    'Submitted by',
+    'Team',
+    'Group name',
+    'Pupil',
+    'Nickname',
+    'GitHub username',
+    'NetID',
+    'Student email',
+    'Your email address',
+    'Roll no.',
+    'Schüler',
+    'Étudiant',
+    'Alumno',
+    '姓名',
+  ])('takes the names from its only column of text if that is titled %s', async (title) => {
+    const list = `Timestamp,${title},Remark,Link\n2026/03/01 9:15:02,Ann Lee,,${A}`;
     expect(await read(list)).toEqual(['2|Ann Lee|A']);
   });
 });

@@ -15,8 +15,16 @@ const TIME = /^(?:timestamp|zeitstempel|horodateur|marca temporal)$/i;
 /** These identify a student who left the name empty. */
 const IDENTITY = /^(?:student|(?:student|user)?[ _-]?id|student number|e-?mail(?:[ -]ad+resse?)?)$/i;
 /** These name the student if no other column has text. Any other title can mean another person, as `Partner` or `Worked with` does. */
-const SENDER =
-  /^(?:(?:submitted|handed in|sent) by|submitter|sender|from|author|participant|who(?: are you)?|login|matrikelnummer|(?:matriculation|candidate|roll) number)$/i;
+const SENDER = new RegExp(
+  `^(?:your )?(?:${[
+    '(?:submitted|handed in|sent) by|submitter|sender|from|author|who(?: are you)?',
+    '(?:participant|pupil|learner|candidate|team|group)(?: name)?',
+    'login|nickname|handle|net ?id|github(?: (?:user ?name|handle|id))?|(?:student |school |university )?e-?mail(?: address)?',
+    'matrikelnummer|(?:matriculation|candidate|roll|student) (?:number|no\\.?)',
+    '(?:schüler|teilnehmer)(?:in)?|gruppe|élève|étudiante?|alumn[oa]|estudiante|alun[oa]|姓名|氏名|名前|이름|имя|фио',
+  ].join('|')})$`,
+  'i',
+);
 const LINK = /^(?:your )?(?:links?|url)$/i;
 const COMMENT = /^(?:comments?|notes?|remarks?)$/i;
 /** The remark of a title starts at its first bracket. */
