@@ -4,7 +4,8 @@ import type { StageLayout } from '../stage/geometry.ts';
 import { clientsOf } from '../stage/layout.ts';
 import { drawLand, loadFineLand } from './land.ts';
 import { MapGround } from './map-ground.tsx';
-import { layOutMap, type MapFrame, type MapLayout, stageLayoutOfMap } from './map-layout.ts';
+import { layOutMap, type MapFrame, type MapLayout } from './map-layout.ts';
+import { stageLayoutOfMap } from './map-stage.ts';
 import { MapRoutes } from './map-routes.tsx';
 import { MapSigns } from './map-signs.tsx';
 

@@ -5,7 +5,9 @@ import { type Box, CLIENT_RADIUS, contains, pathOf, squareAround, type Target } 
 import { hasRegionFailed, isRegionCutOff } from '../../../core/run/region-actions.ts';
 import type { MenuRequest } from '../stage/stage-menu.tsx';
 import type { Carry } from '../stage/gestures/read-pointer.ts';
-import { findDropRegion, type MapLayout, placeDropSpots, shorten } from './map-layout.ts';
+import { findDropRegion, placeDropSpots } from './drop-spots.ts';
+import type { MapLayout } from './map-layout.ts';
+import { shorten } from './region-sign.ts';
 import { centerOf } from './spread.ts';
 
 interface MapSignsProps {

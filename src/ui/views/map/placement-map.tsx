@@ -6,7 +6,7 @@ import { useBoxSize } from '../../widgets/use-box-size.ts';
 import { type Box, contains, overlaps, pathOf, squareAround } from '../stage/geometry.ts';
 import { measureWidth } from '../../widgets/text-width.ts';
 import { useLand } from './land.ts';
-import { shorten } from './map-layout.ts';
+import { shorten } from './region-sign.ts';
 import { fitProjection } from './projection.ts';
 import { boxAround, centerOf, findFreeSpot, grow } from './spread.ts';
 import './placement-map.css';

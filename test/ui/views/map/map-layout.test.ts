@@ -2,12 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { regionPresets } from '../../../../src/core/run/region-presets.ts';
 import { publishedTable } from '../../../../src/core/regions/published-table.ts';
 import { type Regions, tableOf } from '../../../../src/core/regions/regions.ts';
-import {
-  findDropRegion,
-  layOutMap,
-  placeDropSpots,
-  stageLayoutOfMap,
-} from '../../../../src/ui/views/map/map-layout.ts';
+import { findDropRegion, placeDropSpots } from '../../../../src/ui/views/map/drop-spots.ts';
+import { layOutMap } from '../../../../src/ui/views/map/map-layout.ts';
+import { stageLayoutOfMap } from '../../../../src/ui/views/map/map-stage.ts';
 import { centerOf } from '../../../../src/ui/views/map/spread.ts';
 import {
   between,
