@@ -17,6 +17,7 @@ import { IslandMark, NetworkLayer } from '../../views/stage/network-layer.tsx';
 import { DeviceLabel, LeaseBadge, WriteBadge } from '../../views/stage/node-mark.tsx';
 import { NameTags, NodeLayer } from '../../views/stage/node-layer.tsx';
 import { createPlaygroundStore, type Playground } from '../../state/store.ts';
+import { tellsStorage } from '../../state/tells-storage.ts';
 import { drawnViewOf } from '../../state/stage-view.ts';
 import { drawWords } from './draw-words.ts';
 import { countFirstVoters } from '../../views/logs/first-voters.ts';
@@ -134,7 +135,7 @@ export async function createDrawer(context: PlaygroundContextValue, theme: Theme
         countFirstVoters(playground),
         (text) => measureText(text, `600 14px ${MONO}`).width,
       );
-      const markup = markupOf(<LogsDrawing view={view} layout={layout} />);
+      const markup = markupOf(<LogsDrawing view={view} layout={layout} isStorageTold={tellsStorage(playground)} />);
       return framePicture({ ...frame, width: layout.width, height: layout.height, markup });
     },
     dispose,

@@ -2,6 +2,7 @@ import { Crown } from 'lucide-react';
 import type { Entry } from '../../../core/raft/types.ts';
 import { termColor } from '../../../core/timeline/view/term-hues.ts';
 import { entryAt, isInSnapshot, lastIndexOf, type NodeView, type View } from '../../../core/timeline/view/view.ts';
+import { toldIndex } from '../../state/tells-storage.ts';
 import { isCommitted } from '../../views/logs/log-details.tsx';
 import {
   type Column,
@@ -20,8 +21,14 @@ const GAP = 4;
 const TERMS_X = MARGIN + NAMES_WIDTH - TERMS_WIDTH / 2;
 const soft = { fill: 'var(--ink-soft)' };
 
+interface LogsDrawingProps {
+  readonly view: View;
+  readonly layout: LogsLayout;
+  readonly isStorageTold: boolean;
+}
+
 /** The table of the screen: a row for each node, with its term, its last entries and its commit index. */
-export function LogsDrawing({ view, layout }: { readonly view: View; readonly layout: LogsLayout }) {
+export function LogsDrawing({ view, layout, isStorageTold }: LogsDrawingProps) {
   const { rows, columns, width, height } = layout;
   const commitsX = width - MARGIN - COMMITS_WIDTH / 2;
   return (
@@ -41,7 +48,14 @@ export function LogsDrawing({ view, layout }: { readonly view: View; readonly la
       </g>
       {rows.map((node, row) => (
         <g key={node.id} transform={`translate(0 ${TOP + row * ROW_HEIGHT})`}>
-          <LogRow row={row} node={node} view={view} columns={columns} commitsX={commitsX} />
+          <LogRow
+            row={row}
+            node={node}
+            view={view}
+            columns={columns}
+            commitsX={commitsX}
+            isStorageTold={isStorageTold}
+          />
         </g>
       ))}
       <text x={MARGIN} y={height - 28} style={soft}>
@@ -60,12 +74,14 @@ interface LogRowProps {
   readonly view: View;
   readonly columns: readonly Column[];
   readonly commitsX: number;
+  readonly isStorageTold: boolean;
 }
 
-function LogRow({ row, node, view, columns, commitsX }: LogRowProps) {
+function LogRow({ row, node, view, columns, commitsX, isStorageTold }: LogRowProps) {
   const { id, role, term, base, commitIndex } = node;
   const isDown = view.world.machines[id]?.status === 'down';
   const absence = view.world.machines[id]?.isUnreachable === true ? 'silent' : 'down';
+  const noEntries = isStorageTold ? 'empty' : '–';
   const hue = termColor(term, view.termHues);
   const termWidth = Math.max(24, 10 + measureWidth(String(term), 'sans', 14));
   const left = MARGIN + NAMES_WIDTH;
@@ -82,10 +98,10 @@ function LogRow({ row, node, view, columns, commitsX }: LogRowProps) {
       {!isDown && role === 'leader' && <Crown x={left - TERMS_WIDTH - 22} y={9} size={18} style={{ stroke: hue }} />}
       <rect x={TERMS_X - termWidth / 2} y={6} width={termWidth} height={24} rx={12} style={{ fill: hue }} />
       <text x={TERMS_X} y={23} textAnchor="middle" style={{ fill: 'var(--on-term)', fontWeight: 700 }}>
-        {term}
+        {node.isRoleUnknown === true ? '–' : term}
       </text>
       <text x={commitsX} y={23} textAnchor="middle" style={isDown ? soft : { fontSize: 16, fontWeight: 700 }}>
-        {isDown ? absence : commitIndex}
+        {isDown ? absence : (toldIndex(commitIndex, isStorageTold) ?? '–')}
       </text>
       {columns
         .filter(({ index }) => index > lastIndexOf(node))
@@ -94,7 +110,7 @@ function LogRow({ row, node, view, columns, commitsX }: LogRowProps) {
         ))}
       {lastIndexOf(node) < (columns[0]?.index ?? 1) && (
         <text x={left + 8} y={23} style={soft}>
-          {lastIndexOf(node) === 0 ? 'empty' : `ends at index ${lastIndexOf(node)}`}
+          {lastIndexOf(node) === 0 ? noEntries : `ends at index ${lastIndexOf(node)}`}
         </text>
       )}
       {snapshotEnd !== undefined && (

@@ -19,7 +19,7 @@ import { pluralize } from '../../../core/base/text.ts';
 import { useEmphasis } from '../../state/emphasis.ts';
 import { useHiddenDetails, wasNeverHeard } from '../../state/hidden-details.ts';
 import { usePlayground } from '../../state/hooks.ts';
-import { tellsStorage } from '../../state/tells-storage.ts';
+import { tellsStorage, toldIndex } from '../../state/tells-storage.ts';
 import { isNodePointed } from '../pointing.ts';
 import { describePending, findPendingMembership } from '../stage/member-facts.ts';
 import { InspectionMarks } from './inspection-marks.tsx';
@@ -87,10 +87,13 @@ const LogRow = memo(function LogRow(props: LogRowProps) {
   const { columns, hues } = drawing;
   const { hide } = useEmphasis();
   const isUnheard = usePlayground((playground) => wasNeverHeard(playground, node.id)) || node.isRoleUnknown === true;
+  const isTold = usePlayground(tellsStorage) && !isUnheard;
+  const lastIndex = toldIndex(lastIndexOf(node), isTold);
+  const commitIndex = props.status === 'down' ? undefined : toldIndex(node.commitIndex, isTold);
   const leaderColor = leaderTerm === undefined ? undefined : termColor(leaderTerm, hues);
   return (
     <div className={isGone || props.status === 'down' ? 'log-row down' : 'log-row'} role="row" data-node={node.id}>
-      <LogName {...props} isUnheard={isUnheard} />
+      <LogName {...props} isUnheard={isUnheard} lastIndex={lastIndex} commitIndex={commitIndex} />
       {drawing.termPx > 0 && (
         <div className="log-terms" aria-hidden="true">
           {isUnheard ? '–' : <span style={{ '--term': termColor(node.term, hues) } as CSSProperties}>{node.term}</span>}
@@ -98,7 +101,7 @@ const LogRow = memo(function LogRow(props: LogRowProps) {
       )}
       {drawing.commitPx > 0 && (
         <div className="log-commits" aria-hidden="true">
-          {props.status === 'down' || isUnheard ? '–' : node.commitIndex}
+          {commitIndex ?? '–'}
         </div>
       )}
       <div className="log-window">
@@ -132,8 +135,15 @@ const LogRow = memo(function LogRow(props: LogRowProps) {
   );
 });
 
-function LogName(props: LogRowProps & { readonly isUnheard: boolean }) {
-  const { node, status, isGone, isUnheard, pending, drawing, activeIndex } = props;
+interface LogNameProps extends LogRowProps {
+  readonly isUnheard: boolean;
+  /** Both indexes are undefined if they are unknown. */
+  readonly lastIndex: number | undefined;
+  readonly commitIndex: number | undefined;
+}
+
+function LogName(props: LogNameProps) {
+  const { node, status, isGone, isUnheard, lastIndex, commitIndex, pending, drawing, activeIndex } = props;
   const color = termColor(node.term, drawing.hues);
   const { point } = useEmphasis();
   const hide = useHiddenDetails();
@@ -146,8 +156,8 @@ function LogName(props: LogRowProps & { readonly isUnheard: boolean }) {
     isGone && (isLost ? 'unreachable' : status !== 'up' && status),
     pending && describePending(pending),
     !isUnheard && !hide.includes('terms') && `term ${node.term}`,
-    !isUnheard && pluralize(lastIndexOf(node), 'entry', 'entries'),
-    status !== 'down' && !isUnheard && !hide.includes('commits') && `${node.commitIndex} committed`,
+    lastIndex !== undefined && pluralize(lastIndex, 'entry', 'entries'),
+    commitIndex !== undefined && !hide.includes('commits') && `${commitIndex} committed`,
   ];
   return (
     <div

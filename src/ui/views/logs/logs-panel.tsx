@@ -1,8 +1,9 @@
 import { type CSSProperties, useCallback, useState } from 'react';
 import { nodesOf } from '../../../core/timeline/view/selectors.ts';
-import { lastIndexOf } from '../../../core/timeline/view/view.ts';
+import { lastIndexOf, type View } from '../../../core/timeline/view/view.ts';
 import { hasOnlyMessages } from '../../state/hidden-details.ts';
 import { usePlayground } from '../../state/hooks.ts';
+import { tellsStorage } from '../../state/tells-storage.ts';
 import type { Opening } from './log-columns.ts';
 import { LogGrid } from './log-grid.tsx';
 import { LogOptions } from './log-options.tsx';
@@ -33,9 +34,12 @@ export function LogsPanel({
   const goTo = useCallback((index: number) => open({ index, step: 1 }), []);
   const untold = usePlayground(({ clock }) => clock.real?.unsupported.others?.['log']);
   const nodes = usePlayground(({ view }) => view.world.nodes.length);
-  const isEmpty = usePlayground(({ view }) => nodesOf(view).every((node) => lastIndexOf(node) === 0));
+  const isEmpty = usePlayground(({ view }) => areEmpty(view));
   const restarts = usePlayground(({ view }) => noteRestarts(view));
-  const areLogsUnknown = usePlayground(hasOnlyMessages);
+  const areLogsUnknown = usePlayground(
+    (playground) =>
+      hasOnlyMessages(playground) || (!tellsStorage(playground) && areEmpty(playground.liveTimeline.view)),
+  );
   const options = <LogOptions goTo={goTo} canEdit={canEdit} />;
   return (
     <section
@@ -67,6 +71,10 @@ export function LogsPanel({
       )}
     </section>
   );
+}
+
+function areEmpty(view: View): boolean {
+  return nodesOf(view).every((node) => lastIndexOf(node) === 0);
 }
 
 /** The known facts about the logs of nodes that do not report their entries. */

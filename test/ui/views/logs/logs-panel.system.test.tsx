@@ -39,6 +39,16 @@ describe('the logs', () => {
     expect(read()).toEqual(['1', '2', legend]);
   });
 
+  test('a trace that tells no log has a dash for the commit index, and counts no entries', async () => {
+    const drawn = await drawForTest(<LogsPanel />);
+    const { store } = drawn.playground;
+    const file = { origin: 'program', invariants: ['election-safety'] } as never;
+    await act(async () => store.setState({ clock: { ...store.getState().clock, file } }));
+    expect(drawn.text('[data-node=n1] > .log-commits')).toBe('–');
+    expect(drawn.text('[data-node=n1] .visually-hidden')).toBe('follower, term 0');
+    expect(drawn.text('.log-empty')).toBe('This file does not tell the logs.');
+  });
+
   test('a real node that was down before the page attached has no term', async () => {
     const drawn = await drawForTest(<LogsPanel />);
     await drawn.control.kill('n1');
