@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { readTrace } from '../../src/core/check/traces/read-content.ts';
 import { nodesOf } from '../../src/core/timeline/view/selectors.ts';
 import { outagesIn } from '../../src/core/timeline/view/view.ts';
@@ -60,4 +60,39 @@ it.each([
   ],
 ])('all three members count if a part of the log %s', (_, lines) => {
   expect(draw(lines).roles.toSorted()).toEqual(['leader of term 3', 'role unknown', 'role unknown']);
+});
+
+describe('a follower with pre-vote that has lost its quorum', () => {
+  const alone = gunzipSync(readFileSync(`${fixtures}etcd/lost-quorum-pre-vote-3.4.16/n3.log.gz`))
+    .toString()
+    .trimEnd()
+    .split('\n');
+  const timeOf = (line = ''): number => Date.parse((JSON.parse(line) as { readonly ts: string }).ts);
+  const lossMs = timeOf(alone.find((line) => line.includes('lost leader')));
+  const linesOf = (lines: readonly string[]): readonly { readonly time: number; readonly role?: string }[] => {
+    const report = readEvidence([memoryFile('n3.log', new TextEncoder().encode(lines.join('\n')))]);
+    const trace = report === undefined ? '' : (explain(report).groups[0]?.trace ?? '');
+    return trace
+      .trimEnd()
+      .split('\n')
+      .map((line) => JSON.parse(line) as { readonly time: number; readonly role?: string });
+  };
+
+  it('has no leader on the stage from the moment of the loss', () => {
+    expect(draw(alone).roles.toSorted()).toEqual(['follower in term 2', 'role unknown', 'role unknown']);
+    expect(linesOf(alone).findLast(({ role }) => role === 'unknown')?.time).toBeCloseTo(lossMs, -2);
+  });
+
+  it('is shown until its last pre-vote', () => {
+    const lastMs = timeOf(alone.findLast((line) => line.includes('became pre-candidate')));
+    expect(Math.max(...linesOf(alone).map(({ time }) => time))).toBeCloseTo(lastMs, -1);
+  });
+
+  it('has its leader again if that returns in the same term, and not in between', () => {
+    const elected = JSON.parse(alone.find((line) => line.includes('elected leader')) ?? '') as object;
+    const returned = [...alone, JSON.stringify({ ...elected, ts: new Date(lossMs + 60_000).toISOString() })];
+    expect(draw(returned).roles).toContain('leader of term 2');
+    const roles = linesOf(returned).flatMap(({ role }) => (role === 'leader' || role === 'unknown' ? role : []));
+    expect(roles.slice(-3)).toEqual(['leader', 'unknown', 'leader']);
+  });
 });

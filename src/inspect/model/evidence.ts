@@ -131,6 +131,10 @@ export interface LogEvent {
       Record<string, unknown>
     >;
     readonly receive?: string;
+    /** It no longer knows the leader of this term. This field and the next one are not in a trace. */
+    readonly lostLeaderOf?: number;
+    /** It follows the leader of this term again. */
+    readonly regainedLeaderOf?: number;
   };
 }
 

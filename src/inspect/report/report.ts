@@ -23,6 +23,8 @@ import { systems } from '../systems/systems.ts';
 /** The facts about a Raft group with their explanation. `ends` says how each leadership ended, in the order of the elections. */
 export interface GroupReport extends Evidence {
   readonly ends: readonly (LeaderEnd | undefined)[];
+  /** Whether the diagnosis names a leader at the end of the logs. Undefined if the group has no diagnosis. */
+  readonly hasLeaderAtEnd?: boolean;
 }
 
 export interface Report {
@@ -87,7 +89,7 @@ export function readEvidence(
     return {
       system,
       product,
-      ...addDisks(named.groups, named.diagnosis, system.guide, () => ({
+      ...addDisks(withLeaderAtEnd(named.groups, diagnosis), named.diagnosis, system.guide, () => ({
         ...settingOf(system.guide ?? {}, understood),
         product,
       })),
@@ -103,6 +105,14 @@ export function readEvidence(
     };
   };
   return readAs(systems, 0) ?? readAs([plain], totalBytes);
+}
+
+function withLeaderAtEnd(groups: readonly GroupReport[], diagnosis: Diagnosis): readonly GroupReport[] {
+  const isOnly = groups.length === 1 && diagnosis.groups.length === 1;
+  return groups.map((report) => {
+    const found = diagnosis.groups.find(({ group }) => isOnly || group === report.group);
+    return found === undefined ? report : { ...report, hasLeaderAtEnd: found.leader !== undefined };
+  });
 }
 
 /** What the reader of one system finds. `dataPaths` are the files that it has read whole, so it knows them as its data. */

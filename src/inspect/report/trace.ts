@@ -1,6 +1,7 @@
 import { OWN_WRITER } from '../../core/check/traces/raft-trace-fields.ts';
 import { commonTimes, compareClocks } from '../facts/clocks.ts';
 import { baseOf, type LogEvent, type MemberDisk, storedMembers } from '../model/evidence.ts';
+import { endOpenLeaderships, type RoleLine } from './open-leaderships.ts';
 import type { GroupReport } from './report.ts';
 import { traceUnlogged } from './unlogged-members.ts';
 
@@ -17,15 +18,19 @@ export function traceOf(report: GroupReport): string {
   const times = commonTimes(events, compareClocks(events));
   const unlogged = traceUnlogged(report, events, times);
   const logged = events.map(({ member, change, path, line }, at) => ({
-    time: times[at],
+    time: times[at] ?? 0,
     node: member,
     ...change,
     note: `${path}:${line}`,
   }));
   const told = [...unlogged, ...logged];
   // After the events, so that a stop at the same time comes last.
-  const lines: object[] = [...told, ...stopsOf(report, events, times)];
-  const endMs = told.reduce((latest, { time = 0 }) => Math.max(latest, time), 0) + 1;
+  const history: readonly RoleLine[] = [...told, ...stopsOf(report, events, times)];
+  const endMs = told.reduce((latest, { time }) => Math.max(latest, time), 0) + 1;
+  const lines: object[] = [
+    ...history.map((line) => ({ ...line, lostLeaderOf: undefined, regainedLeaderOf: undefined })),
+    ...endOpenLeaderships(history, report.hasLeaderAtEnd, endMs),
+  ];
   const terms = new Map<string, number>();
   for (const { node, term = 0 } of told) terms.set(node, Math.max(terms.get(node) ?? 0, term));
   const disks = storedMembers(members);
@@ -54,7 +59,7 @@ function stopsOf(
   { elections, ends }: GroupReport,
   events: readonly LogEvent[],
   times: readonly number[],
-): readonly object[] {
+): readonly RoleLine[] {
   const places = new Map(events.map(({ path, line }, at) => [`${path}:${line}`, at]));
   const candidacies = events.flatMap(({ member, change: { role, term = 0 } }, at) =>
     role === 'candidate' ? [{ member, term, ms: times[at] ?? 0 }] : [],
@@ -63,7 +68,7 @@ function stopsOf(
     const end = ends[place];
     let last = places.get(`${seen?.path}:${seen?.line}`);
     if (end?.hasStopped !== true || last === undefined) return [];
-    const { member: node, path } = events[last] ?? {};
+    const { member: node = '', path } = events[last] ?? {};
     let startMs = Infinity;
     for (let at = last + 1; startMs === Infinity && events[at]?.path === path; at += 1) {
       if (events[at]?.member !== node) continue;
@@ -91,7 +96,7 @@ function withoutCopies(events: readonly LogEvent[]): readonly LogEvent[] {
   });
 }
 
-/** The end of the log without gaps, and what is committed of it. */
+/** The end of the log without gaps, and what is committed of it, if the disk tells that. */
 function logOf(disk: MemberDisk, from: number): object {
   const { lastIndex, lastTerm, terms, commit, commandAt } = disk;
   let first = Math.max(from, baseOf(disk) + 1);
@@ -102,5 +107,6 @@ function logOf(disk: MemberDisk, from: number): object {
     term: terms.get(first + place),
     command: commandAt(first + place),
   }));
-  return { log: { from: first, previousTerm, entries }, commit: Math.max(first - 1, Math.min(commit ?? 0, lastIndex)) };
+  const log = { from: first, previousTerm, entries };
+  return commit === undefined ? { log } : { log, commit: Math.max(first - 1, Math.min(commit, lastIndex)) };
 }

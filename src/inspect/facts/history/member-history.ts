@@ -26,6 +26,8 @@ export class MemberHistory {
   #openTerm: number | undefined;
   #lastRequest: { readonly peer: string; readonly term: number } | undefined;
   #heard: { readonly leader: string; readonly term: number | undefined } | undefined;
+  /** It has lost the leader of `#heard`. */
+  #isLeaderless = false;
   readonly #candidatesByInbox = new Map<string | undefined, string>();
   /** Requests are sent again until they are answered. */
   readonly #messages = new Set<string>();
@@ -57,8 +59,28 @@ export class MemberHistory {
     if (fact.type === 'learns-leader') return this.#learn(fact);
     if (fact.type === 'steps-down') return this.#stepDown(fact);
     if (fact.type === 'in-term') [this.#term, this.#openTerm] = [fact.term, fact.term];
-    if (fact.type === 'no-leader' && fact.isOwnState === true) [this.#role, this.#heard] = [undefined, undefined];
-    return undefined;
+    return fact.type === 'no-leader' ? this.#missLeader(fact) : undefined;
+  }
+
+  #missLeader({ isOwnState, isPassedOn }: FactOf<'no-leader'>): News | undefined {
+    // On a leader, a request that has waited for long can fail with these words.
+    const isNews = isPassedOn !== true && !this.#isLeaderless && this.#role !== 'leader';
+    const news = isNews ? this.#loseLeader() : undefined;
+    if (isOwnState === true) [this.#role, this.#heard] = [undefined, undefined];
+    return news;
+  }
+
+  /** A trace has only the leaders whose terms are known. */
+  #loseLeader(): News | undefined {
+    const term = this.#heard?.term;
+    this.#isLeaderless = true;
+    return term === undefined ? undefined : { change: { lostLeaderOf: term } };
+  }
+
+  #regainLeader(): Change | undefined {
+    const term = this.#isLeaderless ? this.#heard?.term : undefined;
+    this.#isLeaderless = false;
+    return term === undefined ? undefined : { regainedLeaderOf: term };
   }
 
   #start({ term, isBeforeRaft }: FactOf<'starts'>): News | undefined {
@@ -67,8 +89,8 @@ export class MemberHistory {
   }
 
   #campaign({ term, isPreVote }: FactOf<'campaigns'>): News | undefined {
-    // Pre-votes change no term and no vote.
-    if (isPreVote === true) return undefined;
+    // Pre-votes change no term and no vote. Each round is an event, so that the history lasts as long as the outage.
+    if (isPreVote === true) return this.#loseLeader();
     this.#role = 'candidate';
     this.#openTerm = term;
     this.#lastRequest = undefined;
@@ -81,6 +103,7 @@ export class MemberHistory {
     if (this.#role === 'leader' && (term ?? this.#heard?.term) === this.#heard?.term) return undefined;
     this.#openTerm = undefined;
     this.#heard = { leader: this.#self, term };
+    this.#isLeaderless = false;
     return { change: { role: 'leader', ...withTerm(term) }, election: { term } };
   }
 
@@ -98,8 +121,12 @@ export class MemberHistory {
       !isLeader(this.#self) && (isNewer || (told !== undefined && told === this.#term && this.#role !== 'follower'));
     const change: Change | undefined = follows ? { role: 'follower', ...withTerm(told) } : undefined;
     if (isOther === true) this.#role = 'follower';
-    if (isLeader(this.#heard?.leader) && (term ?? this.#heard?.term) === this.#heard?.term) return { change };
+    if (isLeader(this.#heard?.leader) && (term ?? this.#heard?.term) === this.#heard?.term) {
+      const regained = this.#regainLeader();
+      return { change: regained === undefined ? change : { ...change, ...regained } };
+    }
     this.#heard = { leader, term };
+    this.#isLeaderless = false;
     return { change, election: { term, heardOf: leader } };
   }
 
