@@ -1,10 +1,8 @@
 import { readTrace } from '../../src/core/check/traces/read-content.ts';
 import { Timeline } from '../../src/core/timeline/timeline.ts';
 import { nodesOf } from '../../src/core/timeline/view/selectors.ts';
-import type { View } from '../../src/core/timeline/view/view.ts';
 
 interface StageEnd {
-  readonly view: View;
   /** The members that wear a crown. */
   readonly leaders: readonly { readonly name: string; readonly term: number }[];
 }
@@ -19,5 +17,5 @@ export function endOfStage(trace: string): StageEnd {
   const leaders = nodesOf(view)
     .filter(({ id, role }) => role === 'leader' && view.world.machines[id]?.status === 'up')
     .map(({ id, term }) => ({ name: read.trace.names[id] ?? id, term }));
-  return { view, leaders };
+  return { leaders };
 }

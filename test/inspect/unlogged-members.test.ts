@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
+import { InvariantChecker } from '../../src/core/check/invariants/invariant-checker.ts';
 import { readTrace } from '../../src/core/check/traces/read-content.ts';
 import { nodesOf } from '../../src/core/timeline/view/selectors.ts';
 import { outagesIn } from '../../src/core/timeline/view/view.ts';
@@ -95,4 +96,19 @@ describe('a follower with pre-vote that has lost its quorum', () => {
     const roles = linesOf(returned).flatMap(({ role }) => (role === 'leader' || role === 'unknown' ? role : []));
     expect(roles.slice(-3)).toEqual(['leader', 'unknown', 'leader']);
   });
+});
+
+it('a former leader whose role is unknown breaks no invariant with the entries of a later leader', () => {
+  const lines = [
+    { node: 'a', role: 'leader', term: 1 },
+    { node: 'a', role: 'unknown' },
+    { node: 'b', role: 'leader', term: 2 },
+    { node: 'a', log: { from: 1, entries: [{ term: 1 }] } },
+  ];
+  const read = readTrace(lines.map((line, at) => JSON.stringify({ time: at * 100, ...line })).join('\n'));
+  if (read === undefined || 'error' in read) throw new Error(read?.error);
+  const { config, events, invariants: only, isPartial } = read.trace;
+  const checker = new InvariantChecker(config, { only, isPartial });
+  for (const event of events) checker.see(event);
+  expect(checker.violation?.description).toBeUndefined();
 });

@@ -111,6 +111,7 @@ export class TrackedCluster {
         node.votedFor = actor;
         return;
       case 'became-follower':
+      case 'role-unknown':
         node.role = 'follower';
         return;
       case 'became-leader':

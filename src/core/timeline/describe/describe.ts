@@ -130,7 +130,7 @@ const eventReasons: Readonly<
   note: 'Another program wrote this text into its trace. It changes nothing here.',
   'connections-changed': 'A real node reports its connections each second, and keeps dialling those that it has lost.',
   'stream-changed': 'This is about the page’s own connection. The node may run on.',
-  'role-unknown': 'The file lacks the log of this node. It still counts for the majority.',
+  'role-unknown': 'The file does not tell the role of this node. It still counts for the majority.',
   'node-left': 'The process of a removed node has ended.',
   'inbox-overflow': 'Raft works with lost messages, so a full queue drops the oldest.',
   'outbox-overflow': 'Raft works with lost messages, so a full queue drops the oldest.',
