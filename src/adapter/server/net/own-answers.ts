@@ -29,9 +29,10 @@ export const whitewaterSignature: ServerSignature = {
 /** Says in sentences what has answered at a plain address in place of the server, and what to try. */
 export function describeForeignAnswer(url: string, { name, path }: ServerSignature, answer: Answer): string {
   const { status, headers, body } = answer;
+  const { server } = headers;
   const target = status >= 300 && status < 400 ? URL.parse(headers.location ?? '') : null;
   const details = [
-    isQuotable(headers.server) && `server ${headers.server}`,
+    isQuotable(server) && `server ${server}`,
     target?.protocol === 'https:' ? `a redirect to ${target.origin}` : isQuotable(body.trim()) && `"${body.trim()}"`,
   ].filter((detail) => detail !== false);
   const what = details.length === 0 ? `status ${status}` : `status ${status} (${details.join(', ')})`;
@@ -44,6 +45,6 @@ export function describeForeignAnswer(url: string, { name, path }: ServerSignatu
 }
 
 /** A stranger's text reaches a terminal only as one short line without control characters. */
-function isQuotable(text: string | undefined): text is string {
-  return text !== undefined && /^[ -~]{1,80}$/.test(text);
+function isQuotable(text: unknown): text is string {
+  return typeof text === 'string' && /^[ -~]{1,80}$/.test(text);
 }
