@@ -87,7 +87,8 @@ describe('a web proxy between members of etcd', () => {
   it('is ruled out before the repair of a removed member, because its 403 can leave no other line', () => {
     const found = answer(old('etcdserver: the member has been permanently removed from the cluster'));
     expect(found?.cause?.id).toBe('etcd-removed');
-    expect(found?.steps[0]).toMatchObject({ risk: 'looks', text: expect.stringContaining('NO_PROXY') });
+    expect(found?.steps[0]?.risk).toBe('looks');
+    expect(found?.steps[0]?.text).toContain('NO_PROXY');
   });
 
   it('explains why a new member gets no member list', () => {

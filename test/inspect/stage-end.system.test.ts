@@ -38,8 +38,9 @@ function listDifferences(files: readonly EvidenceFile[]): readonly string[] {
     const shown = leaders.map(({ name, term }) => `${name} in term ${term}`).join(' and ') || 'no leader';
     const source = files.length > 3 ? `${files[0]?.path} and others` : files.map(({ path }) => path).join(', ');
     const difference = `${source}: the report says ${state.id} (term ${leader?.term}), and the stage has ${shown}`;
-    if (endOfStage(redacted.groups[at]?.trace ?? '').leaders.length !== leaders.length)
+    if (endOfStage(redacted.groups[at]?.trace ?? '').leaders.length !== leaders.length) {
       return `${difference}, redacted`;
+    }
     if (leader === undefined) return leaders.length === 0 ? [] : difference;
     // The stage cannot draw a leader without its term.
     if (leader.term === undefined && leaders.length === 0) return [];

@@ -307,7 +307,10 @@ describe.runIf(hasIpv6)('A proof', () => {
     const moveClock = holdClock();
     const wire = await wireTo(acceptAndClose);
     const client = createClient(wire.url);
-    for (let count = 0; count < 3; count += 1, moveClock(stepMs)) await client.send(write);
+    for (let count = 0; count < 3; count += 1) {
+      await client.send(write);
+      moveClock(stepMs);
+    }
     expect(wire.requests).toEqual(requests);
   });
 

@@ -130,7 +130,7 @@ describe('a member in a tab', () => {
     const onProblem = vi.fn();
     const member = new TabMember({ node: 'n30', cluster: 'c' }, browserMembers, { ...ports, onProblem });
     onTestFinished(() => member.close());
-    const starting = member.start('c', settings).catch((error: Error) => error.message);
+    const starting = member.start('c', settings).catch(String);
     await vi.advanceTimersByTimeAsync(5_000);
     expect(onProblem.mock.calls).toEqual([['The browser’s storage is slow. n30 waits for it.']]);
     await vi.advanceTimersByTimeAsync(35_000);
