@@ -171,7 +171,9 @@ describe('a gossip key', () => {
   });
 
   it('has a step for a cluster whose working agents have no key', () => {
-    expect(stepsText(answer(received(encrypted)))).toContain('If those have no key, remove the setting');
+    expect(stepsText(answer(received(encrypted)))).toContain(
+      'If those have no key, the other agent must have none either',
+    );
   });
 
   it('explains why a server has no member list', () => {

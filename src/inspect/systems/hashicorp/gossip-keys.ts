@@ -26,7 +26,7 @@ function shareKey({ product }: Setting): readonly Step[] {
     product === 'consul' ? inConsul : product === 'nomad' ? inNomad : `${inConsul} in Consul, or ${inNomad} in Nomad`;
   return [
     change(
-      'Give both agents the same gossip key in the setting "encrypt". Use the key of the agents that already work together. If those have no key, remove the setting from the other agent. Restart each agent whose setting you change.',
+      'Give both agents the same gossip key in the setting "encrypt". Use the key of the agents that already work together. If those have no key, the other agent must have none either. After you change the setting of an agent, restart that agent.',
     ),
     change(
       `An agent that has stored a keyring ignores "encrypt". If its stored key is the wrong one, rename the keyring in its data folder before the restart: ${files}.`,
