@@ -3,7 +3,7 @@ import type { ReactNode } from 'react';
 import { useStore } from 'zustand';
 import { hasOwnCluster } from '../../play/control/workers/browser-journal.ts';
 import { useActions, usePlayground, usePlaygroundStore } from '../state/hooks.ts';
-import { openPlace } from '../state/places.ts';
+import { openPlayAfter } from '../state/places.ts';
 import { returnToOwnCluster } from '../state/runs/own-cluster.ts';
 import { questionOf, returnToQuestion } from '../state/runs/question-return.ts';
 import { sharedLinkStore } from '../state/shared-link.ts';
@@ -62,8 +62,7 @@ function BackButton({ isSecond }: { readonly isSecond: boolean }) {
       : 'Back to my cluster';
   const store = usePlaygroundStore();
   const goBack = async (): Promise<void> => {
-    await returnToOwnCluster(store, actions);
-    openPlace('play');
+    await openPlayAfter(returnToOwnCluster(store, actions));
   };
   return (
     <Button

@@ -110,6 +110,13 @@ export function openPlace(place: PlaceId): void {
   scrollTo(0, 0);
 }
 
+/** Shows Play when the work is done, unless the person has gone to another place meanwhile. */
+export async function openPlayAfter(work: Promise<unknown>): Promise<void> {
+  const start = placeStore.getState();
+  await work;
+  if (placeStore.getState() === start) openPlace('play');
+}
+
 /** Shows a story in Learn, or without an id the course. With `replace` the browser's Back button skips the present address. */
 export function openChapter(id: string | undefined, entry: 'push' | 'replace' = 'push'): void {
   const address = id === undefined ? addressOf('learn') : addressOfChapter(id);

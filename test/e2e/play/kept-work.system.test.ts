@@ -108,6 +108,21 @@ it('every way into Play opens beside the person’s cluster, or saves it', slow,
   expect(pageErrors).toEqual([]);
 });
 
+it('a place that is opened right after Back to my cluster stays open', slow, async () => {
+  const { page } = await openPlayground(options);
+  await writeCity(page, 'Oslo');
+  await waysBeside['a link']?.(page);
+  const back = page.getByRole('button', { name: 'Back to my cluster' }).first();
+  await back.waitFor();
+  await back.evaluate((button: HTMLElement) => {
+    button.click();
+    document.querySelector<HTMLElement>('nav a[href$="#/lab"]')?.click();
+  });
+  await expect.poll(() => readCity(page)).toBe('Oslo');
+  await page.getByRole('button', { name: 'Watch a typical run' }).first().waitFor();
+  expect(new URL(page.url()).hash).toBe('#/lab');
+});
+
 it.each(['a link', 'a story of Learn'])('the writes on the run of %s outlast its tab', slow, async (way) => {
   const { page, context } = await openPlayground(options);
   await waysBeside[way]?.(page);

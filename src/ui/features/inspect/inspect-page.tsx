@@ -1,7 +1,7 @@
 import { ArrowRight, FileUp } from 'lucide-react';
 import { useStore } from 'zustand';
 import { useActions, usePlaygroundStore, useShown } from '../../state/hooks.ts';
-import { openPlace } from '../../state/places.ts';
+import { openPlayAfter } from '../../state/places.ts';
 import { openSample, sampleTraces } from '../../state/runs/files.ts';
 import { Button } from '../../widgets/button.tsx';
 import { Page, PageSection } from '../../widgets/page-layout.tsx';
@@ -86,8 +86,7 @@ function Samples() {
   const actions = useActions();
   const store = usePlaygroundStore();
   const open = async (path: string): Promise<void> => {
-    await openSample(store, path, actions);
-    openPlace('play');
+    await openPlayAfter(openSample(store, path, actions));
   };
   return (
     <ul className="inspect-samples">

@@ -4,7 +4,7 @@ import { explainFiles } from './explain-files.ts';
 import type { DroppedFile } from '../../../inspect/report/evidence-job.ts';
 import type { Explained } from '../../../inspect/report/explain.ts';
 import { servedAddress } from '../../../play/control/remote/served-page.ts';
-import { openPlace } from '../../state/places.ts';
+import { openPlayAfter } from '../../state/places.ts';
 import { openFile } from '../../state/runs/files.ts';
 import type { PlaygroundActions, PlaygroundStore } from '../../state/store.ts';
 import { addDrop } from './drops.ts';
@@ -78,8 +78,7 @@ export async function openDropped(
   const [first] = files;
   if (first === undefined) throw new ClusterError('There is no file in this folder.');
   const openInPlay = async (file: File): Promise<void> => {
-    await openFile(store, file, actions);
-    openPlace('play');
+    await openPlayAfter(openFile(store, file, actions));
   };
   const story = files.length === 1 ? await detectStory(first.file) : 'no';
   if (story === 'yes') return openStory(first.file);

@@ -2,7 +2,7 @@ import { Copy, Download, Play } from 'lucide-react';
 import { useId } from 'react';
 import { useStore } from 'zustand';
 import { useActions, usePlaygroundStore } from '../../state/hooks.ts';
-import { openPlace } from '../../state/places.ts';
+import { openPlayAfter } from '../../state/places.ts';
 import { Button } from '../../widgets/button.tsx';
 import { Checkbox } from '../../widgets/checkbox.tsx';
 import { download } from '../../widgets/download.ts';
@@ -34,8 +34,7 @@ export function Report() {
   if (explained === undefined) return null;
   const { report, answer, details, recoveries, html, groups } = isRedacted ? explained.redacted : explained;
   const showGroup = async (): Promise<void> => {
-    await drawGroup(store, actions, groups);
-    openPlace('play');
+    await openPlayAfter(drawGroup(store, actions, groups));
   };
   const copy = async (): Promise<void> => {
     try {

@@ -2,7 +2,7 @@ import { type PlayedProgram, ProgramCluster } from '../../../exam/browser/progra
 import { pageFrames } from '../../../play/control/run/clock.ts';
 import type { BranchPoint } from '../../../core/timeline/branches/branch.ts';
 import type { Run } from '../../../core/run/run.ts';
-import { openPlace } from '../places.ts';
+import { openPlayAfter } from '../places.ts';
 import type { PlaygroundActions, PlaygroundStore } from '../store.ts';
 import { leaveBeside } from './beside.ts';
 
@@ -20,8 +20,7 @@ export async function playProgram(
   await leaveBeside(store, actions);
   const cluster = new ProgramCluster(program, pageFrames);
   await cluster.speed(cluster.usualSpeed);
-  await actions.clusters.showFile(cluster);
-  openPlace('play');
+  await openPlayAfter(actions.clusters.showFile(cluster));
   try {
     await (from === undefined ? cluster.play() : cluster.continueFrom(from.run, from.atUs));
   } catch (error) {
