@@ -72,7 +72,7 @@ export async function writeInputs(folder: string, scale: number): Promise<Inputs
 }
 
 /** Every ten seconds a node is killed or cut off for three. Meanwhile a client writes and reads. */
-function drawRun(nodes: number, seconds: number, keys: number, requestsPerSecond = 1): Run {
+export function drawRun(nodes: number, seconds: number, keys: number, requestsPerSecond = 1): Run {
   const random = createRandom(seconds, 'features');
   const names = Array.from({ length: nodes }, (_, index) => `n${index + 1}`);
   const requests = Array.from({ length: (seconds - 1) * requestsPerSecond }, (_, count): Run['actions'][number] => {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { Locator, Page } from 'playwright-core';
 import type { Inputs, TimeFeature } from './features-inputs.ts';
 import { timeRuns } from './features-runs.ts';
-import { openPage, waitUntilDrawn, waitUntilPresent } from './page-probe.ts';
+import { openPage, reloadPaused, waitUntilDrawn, waitUntilPresent } from './page-probe.ts';
 import { withBuiltSite } from './page-site.ts';
 
 /** The lab takes no more, so its larger input is not ten times as large. */
@@ -83,9 +83,7 @@ async function timeRun(page: Page, { lesson }: Inputs, time: TimeFeature): Promi
     await waitUntilDrawn(page);
   });
   await time('reload it', async () => {
-    await page.reload();
-    await page.waitForFunction(() => 'whitewater' in globalThis);
-    await page.evaluate(() => whitewater.pause());
+    await reloadPaused(page);
     await waitUntilDrawn(page);
   });
   for (const tab of await page.getByRole('tab').allInnerTexts()) {
@@ -111,7 +109,7 @@ async function timeRun(page: Page, { lesson }: Inputs, time: TimeFeature): Promi
   }
 }
 
-async function exportReport(page: Page): Promise<void> {
+export async function exportReport(page: Page): Promise<void> {
   await page.getByRole('button', { name: 'Share and export' }).first().click();
   await page.getByRole('tab', { name: /^Event timeline/ }).click();
   await waitUntilPresent(saveButtonOf(page));

@@ -6,7 +6,7 @@ import { RecordingCipher } from '../src/play/control/remote/recording/recording-
 import type { ListedRun } from '../src/play/control/run/run-list.ts';
 import { TOKEN } from './adapter-cluster.ts';
 import type { Inputs, TimeFeature } from './features-inputs.ts';
-import { waitUntilDrawn } from './page-probe.ts';
+import { reloadPaused, waitUntilDrawn } from './page-probe.ts';
 import { webStorage } from '../src/play/control/browser/stored-names.ts';
 
 const RUNS = 20;
@@ -15,11 +15,12 @@ const EVENTS_PER_PART = 2_000;
 
 /** Times the panel Runs in a browser that holds the lesson many times. The larger input has the most runs that it can hold. */
 export async function timeRuns(page: Page, { scale, lesson }: Inputs, time: TimeFeature): Promise<void> {
-  await storeRuns(page, lesson, RUNS * scale);
+  await storeRuns(
+    page,
+    Array.from({ length: RUNS * scale }, () => lesson),
+  );
   await storeRecordings(page, lesson, RECORDINGS * scale);
-  await page.reload();
-  await page.waitForFunction(() => 'whitewater' in globalThis);
-  await page.evaluate(() => whitewater.pause());
+  await reloadPaused(page);
   const tab = page.getByRole('tab', { name: 'Runs' });
   await tab.waitFor();
   // Roles are slow to find among that many rows.
@@ -45,9 +46,10 @@ export async function timeRuns(page: Page, { scale, lesson }: Inputs, time: Time
   });
 }
 
-function storeRuns(page: Page, run: Run, count: number): Promise<void> {
-  const sizeBytes = JSON.stringify(run).length;
-  const records = Array.from({ length: count }, (_, place): StoredRecord => {
+/** Runs lists them after the next reload, as `Lesson 0` and so on. */
+export function storeRuns(page: Page, runs: readonly Run[]): Promise<void> {
+  const records = runs.map((run, place): StoredRecord => {
+    const sizeBytes = JSON.stringify(run).length;
     const record: Omit<ListedRun, 'id'> = { name: `Lesson ${place}`, savedMs: Date.now(), sizeBytes, run };
     return [`run-${place}`, record];
   });

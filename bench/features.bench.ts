@@ -4,6 +4,9 @@ import { join } from 'node:path';
 import { readChosenCases } from './chosen-cases.ts';
 import { timeCommands } from './features-command.ts';
 import { writeInputs, type Inputs, type TimeFeature } from './features-inputs.ts';
+import { timeCompare } from './features-compare.ts';
+import { timeRealPage } from './features-real-page.ts';
+import { timeStalls } from './features-stalls.ts';
 import { timePage } from './features-page.ts';
 import { timeStore } from './features-store.ts';
 import type { Report } from './report.ts';
@@ -17,6 +20,9 @@ const sizes = [
 const parts: Readonly<Record<string, (inputs: Inputs, time: TimeFeature) => Promise<void>>> = {
   command: timeCommands,
   page: timePage,
+  stalls: timeStalls,
+  compare: timeCompare,
+  'real-page': timeRealPage,
   store: timeStore,
 };
 

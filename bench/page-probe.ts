@@ -28,6 +28,13 @@ export async function openPage(browser: Browser, url: string): Promise<{ page: P
   return { page, session };
 }
 
+/** Resolves when the page has its run again. */
+export async function reloadPaused(page: Page): Promise<void> {
+  await page.reload();
+  await page.waitForFunction(() => 'whitewater' in globalThis);
+  await page.evaluate(() => whitewater.pause());
+}
+
 /** Records the wall-clock time of the tasks over 50 ms from now on. Runs in the page. */
 export function recordLongTasks(): void {
   globalThis.longTasksMs = [];
