@@ -21,6 +21,7 @@ const MAX_BLOCK_EVENTS = 4_096;
 export interface TimelineOptions {
   /** It counts as at least 2. */
   readonly maxEvents?: number;
+  /** With 0, a dropped event is gone at once, which saves most of the time of a long replay. */
   readonly maxArchivedEvents?: number | undefined;
   /** The hues that terms keep although their first events are missing. */
   readonly termHues?: TermHues;
@@ -210,11 +211,16 @@ export class Timeline {
 
   /** Returns the events that are held now, for a reader that pauses while this timeline drops them. Append nothing to the result. */
   copyHeld(): Timeline {
-    const { config, maxEvents, thinnedUntilUs, outline, first } = this;
-    const start = { index: first, view: this.viewAfter(first - 1) };
+    const { config, maxEvents, thinnedUntilUs, outline } = this;
+    const start = this.#start;
     const copy = new Timeline(config, { maxEvents, start, thinnedUntilUs }, { blocks: this.#blocks.copy(), outline });
     copy.#hasMovedEvents = this.#hasMovedEvents;
     return copy;
+  }
+
+  /** The state before the oldest event that is held. */
+  get #start(): ArchiveStart {
+    return { index: this.first, view: this.viewAfter(this.first - 1) };
   }
 
   /** A fork shares only the blocks, because its other parts change in place. Gives them the shared events, and returns their number. */
@@ -240,7 +246,8 @@ export class Timeline {
       let index = this.first;
       const oldest = blocks.takeOldest();
       if (oldest.length === 0) break;
-      for (const block of oldest) for (const event of eventsOf(block)) this.archive.add(event, index++);
+      if (this.#options.maxArchivedEvents === 0) this.archive.skipTo(this.#start);
+      else for (const block of oldest) for (const event of eventsOf(block)) this.archive.add(event, index++);
       // After an early drop, a request from that block can still be open.
       this.#requests?.index.forgetBefore(this.first > this.#archivedBefore ? this.first : boundIndex);
     }

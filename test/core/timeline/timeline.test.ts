@@ -73,6 +73,14 @@ describe('A timeline', () => {
     expect(logSize(timeline, 3)).toBe(timeline.first);
   });
 
+  it('has an archive that begins with its oldest event if it may archive none', () => {
+    const timeline = new Timeline(defaultRunConfig, { maxEvents: 100, maxArchivedEvents: 0 });
+    timeline.append(events(0, 1_000));
+    const { index, view } = timeline.archive.start;
+    expect([index, view.nodes['n1']?.log.size, timeline.first]).toEqual([900, 900, 900]);
+    expect([...timeline.archive.read()].flat()).toEqual([]);
+  });
+
   it('keeps only the last events of a batch that is larger than maxEvents', () => {
     const timeline = new Timeline(defaultRunConfig, { maxEvents: 100 });
     timeline.append(events(0, 5_000));

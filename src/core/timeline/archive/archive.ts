@@ -60,6 +60,11 @@ export class Archive {
     while (this.#packedCount > this.#maxEvents) this.#dropOldest();
   }
 
+  /** Replaces {@link add} in an archive that keeps no event. */
+  skipTo(start: ArchiveStart): void {
+    this.#start = start;
+  }
+
   /** The events from that index on, in their order and in batches. Later changes of the archive do not affect them. */
   read(fromIndex = 0): Generator<readonly IndexedEvent[], void, void> {
     const rest = [...this.#open, ...this.#filter.listUndecided()].sort(compareIndexes);

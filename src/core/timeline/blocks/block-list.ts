@@ -97,7 +97,7 @@ export class BlockList {
 
   /** Returns a list that later changes of this one do not affect. */
   copy(): BlockList {
-    const copy = new BlockList(this.blockEvents, { index: this.end, view: this.#view }, undefined, this.#full);
+    const copy = new BlockList(this.blockEvents, { index: this.end, view: this.#view }, this.#getPacker, this.#full);
     copy.#open = { ...this.#open, events: [...this.#open.events] };
     return copy;
   }

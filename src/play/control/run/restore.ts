@@ -5,6 +5,7 @@ import { isByMachine, type TimedAction } from '../../../core/run/action.ts';
 import type { TimelineEvent } from '../../../core/timeline/events/event.ts';
 import { MAX_RUN_US, type Run, RUN_TIME_LIMIT } from '../../../core/run/run.ts';
 import { MAX_EVENTS, type Timeline } from '../../../core/timeline/timeline.ts';
+import { packLater } from './pack-later.ts';
 import { requestsOf } from '../../../core/timeline/request-queries/requests-of.ts';
 import { createTimeline } from '../create-timeline.ts';
 import { smallestLatencyUs, type World } from '../../../core/run/world.ts';
@@ -20,9 +21,6 @@ export const MAX_IDLE_US = HOUR_US;
 
 /** After this many events, their rate tells whether a run is long enough for a counter. */
 const SAMPLE_EVENTS = 1_000;
-
-/** The pause between two steps of {@link packLater}, in real milliseconds. A full timeline needs about 25 steps. */
-const PACK_EVERY_MS = 250;
 
 export interface RestoreOptions {
   readonly createEngine: (resume: Resume) => Engine;
@@ -46,13 +44,6 @@ export async function restoreFromDatabases(
   if (substitute === undefined) packLater(restored.timeline);
   else await restored.engine.dispose();
   return substitute ?? restored;
-}
-
-/** The replay packs no block, because that would be a fifth of a long reload. It happens here, in steps that leave the picture smooth. */
-function packLater(timeline: Timeline): void {
-  const step = (): void => void setTimeout(() => timeline.packOlder() && step(), PACK_EVERY_MS);
-  // A timeline does without its packer until that has loaded.
-  import('../../../core/timeline/events/packed-events.ts').then(step, () => undefined);
 }
 
 function endsByHand({ actions }: Run): boolean {

@@ -4,9 +4,6 @@ import type { TimelineEvent } from '../../../core/timeline/events/event.ts';
 import type { World } from '../../../core/run/world.ts';
 import { type Engine, type Progress, yieldToEventLoop } from './engine.ts';
 import { defaultRunConfig, type Run, type RunConfig } from '../../../core/run/run.ts';
-import { MAX_EVENTS, type Timeline } from '../../../core/timeline/timeline.ts';
-import type { View } from '../../../core/timeline/view/view.ts';
-import { createTimeline } from '../create-timeline.ts';
 import type { ClusterControl } from '../cluster-control.ts';
 import { type FrameSource, noFrames } from './clock.ts';
 import { EngineCluster } from './engine-cluster.ts';
@@ -79,52 +76,6 @@ export async function replayInSlices(
     yieldedMs = performance.now();
   }
   onEvents(simulator.takeEvents());
-}
-
-/** Ends a replay early. */
-class Stop extends Error {}
-
-/** Half of what a timeline keeps, so that the part before the moment stays visible, too. */
-const MAX_EVENTS_AFTER = MAX_EVENTS / 2;
-
-interface PlayOptions {
-  readonly signal: AbortSignal;
-  readonly onProgress: (share: number) => void;
-  /** Gets all events, also those that the timeline will drop, with the view before them. */
-  readonly onEvents?: (events: readonly TimelineEvent[], before: View) => void;
-}
-
-/**
- * Plays a run in a simulator, without blocking the page. Of a long run the timeline has the events around `aroundUs`, and ends
- * early, at `untilUs`. Resolves to undefined if the signal is aborted.
- */
-export async function playRunAround(
-  run: Run,
-  aroundUs: number,
-  { signal, onProgress, onEvents }: PlayOptions,
-): Promise<{ readonly timeline: Timeline; readonly untilUs: number } | undefined> {
-  const timeline = createTimeline(run.config);
-  let eventsAfter = 0;
-  try {
-    await replayInSlices(
-      new Simulator({ seed: run.seed, config: run.config, recordsTurns: true }),
-      run,
-      (events) => {
-        onEvents?.(events, timeline.view);
-        timeline.append(events);
-        if (timeline.view.atUs > aroundUs) eventsAfter += events.length;
-        if (eventsAfter > MAX_EVENTS_AFTER) throw new Stop();
-      },
-      (share) => {
-        if (signal.aborted) throw new Stop();
-        onProgress(share);
-      },
-    );
-  } catch (error) {
-    if (!(error instanceof Stop)) throw error;
-  }
-  const untilUs = eventsAfter > MAX_EVENTS_AFTER ? timeline.view.atUs : run.untilUs;
-  return signal.aborted ? undefined : { timeline, untilUs };
 }
 
 interface SimulatedClusterOptions {

@@ -4,7 +4,8 @@ import type { Run } from '../../../core/run/run.ts';
 import { describeDifference, firstDifference } from '../../../core/timeline/branches/branch.ts';
 import { describeDifferentSettings } from '../../../core/timeline/describe/describe-settings.ts';
 import type { Timeline } from '../../../core/timeline/timeline.ts';
-import { playRunAround } from '../../../play/control/run/simulated-engine.ts';
+import { packLater } from '../../../play/control/run/pack-later.ts';
+import { type HeldStretch, playAround, type Playing, playWhole } from '../../../play/control/run/play-around.ts';
 import { RunCounter, type RunTotals } from '../../../play/narration/episodes/run-totals.ts';
 
 export type Pair<Item> = readonly [Item, Item];
@@ -36,21 +37,25 @@ export interface Comparison {
   readonly parts: readonly Part[];
 }
 
-export interface Playing {
-  readonly signal: AbortSignal;
-  readonly onProgress: (share: number) => void;
-}
-
-/** Plays the whole of both runs in simulators. Resolves to undefined if the signal is aborted. */
-export async function playComparison(saved: Pair<Run>, playing: Playing): Promise<Comparison | undefined> {
+/** Plays the whole of both runs in simulators. Rejects if the signal is aborted. */
+export async function playComparison(saved: Pair<Run>, playing: Playing): Promise<Comparison> {
   const endUs = Math.max(saved[0].untilUs, saved[1].untilUs);
   const extended = mapPair(saved, (run) => ({ ...run, untilUs: endUs }));
-  const counters = mapPair(saved, ({ config }) => new RunCounter(config));
-  const last = await playPart(extended, endUs, playing, counters);
-  if (last === undefined) return undefined;
   const atUs = commonPart(...extended)?.untilUs ?? 0;
-  const first = hasMoment(last, atUs) ? last : await playPart(extended, atUs, playing);
-  if (first === undefined) return undefined;
+  const counters = mapPair(saved, ({ config }) => new RunCounter(config));
+  const played = await playInTurn(playing, (place, options) =>
+    playWhole(extended[place], atUs, options, (events, before) => counters[place].add(events, before)),
+  );
+  const last = joinStretches(
+    mapPair(played, ({ last: stretch }) => stretch),
+    endUs,
+  );
+  const first = hasMoment(last, atUs)
+    ? last
+    : joinStretches(
+        mapPair(played, ({ around }) => around),
+        atUs,
+      );
   return {
     runs: mapPair(saved, (run, place) => ({ run, timeline: last.timelines[place], ...counters[place].finish(endUs) })),
     endUs,
@@ -59,28 +64,28 @@ export async function playComparison(saved: Pair<Run>, playing: Playing): Promis
   };
 }
 
-/** Plays both runs until shortly after that moment. Resolves to undefined if the signal is aborted. */
-export async function playPart(
-  runs: Pair<Run>,
-  aroundUs: number,
+/** Plays both runs until shortly after that moment. Rejects if the signal is aborted. */
+export async function playPart(runs: Pair<Run>, aroundUs: number, playing: Playing): Promise<Part> {
+  const stretches = await playInTurn(playing, (place, options) => playAround(runs[place], aroundUs, options));
+  return joinStretches(stretches, aroundUs);
+}
+
+async function playInTurn<Result>(
   { signal, onProgress }: Playing,
-  counters?: Pair<RunCounter>,
-): Promise<Part | undefined> {
-  const play = (place: 0 | 1) =>
-    playRunAround(runs[place], aroundUs, {
-      signal,
-      onProgress: (share) => onProgress((place + share) / 2),
-      onEvents: (events, before) => counters?.[place].add(events, before),
-    });
-  const first = await play(0);
-  const second = first && (await play(1));
-  if (first === undefined || second === undefined) return undefined;
-  const timelines = [first.timeline, second.timeline] as const;
+  play: (place: 0 | 1, playing: Playing) => Promise<Result>,
+): Promise<Pair<Result>> {
+  const playHalf = (place: 0 | 1) => play(place, { signal, onProgress: (share) => onProgress((place + share) / 2) });
+  return [await playHalf(0), await playHalf(1)];
+}
+
+function joinStretches(stretches: Pair<HeldStretch>, aroundUs: number): Part {
+  const timelines = mapPair(stretches, ({ timeline }) => timeline);
   const startsUs = timelines.map((timeline) => (timeline.first === 0 ? 0 : (timeline.at(timeline.first)?.atUs ?? 0)));
+  timelines.forEach(packLater);
   return {
     timelines,
     fromUs: Math.min(aroundUs, Math.max(...startsUs)),
-    toUs: Math.min(first.untilUs, second.untilUs),
+    toUs: Math.min(...stretches.map(({ untilUs }) => untilUs)),
   };
 }
 

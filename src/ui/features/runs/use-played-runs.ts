@@ -1,7 +1,8 @@
 import { useEffect, useMemo, useState } from 'react';
 import { errorMessage } from '../../../core/base/errors.ts';
 import { type ListedRun, requireRun } from '../../../play/control/run/run-list.ts';
-import { type Comparison, hasMoment, mapPair, playComparison, type Playing, playPart } from './play-compared.ts';
+import type { Playing } from '../../../play/control/run/play-around.ts';
+import { type Comparison, hasMoment, mapPair, playComparison, playPart } from './play-compared.ts';
 
 interface Played<Result> {
   /** Undefined while the runs are played. */
@@ -32,16 +33,15 @@ export function usePart({ runs, endUs, parts }: Comparison, atUs: number): Playe
 }
 
 /** Keeps the last result until `play` has a new one. */
-function usePlaying<Result>(play: ((playing: Playing) => Promise<Result | undefined>) | undefined): Played<Result> {
+function usePlaying<Result>(play: ((playing: Playing) => Promise<Result>) | undefined): Played<Result> {
   const [result, setResult] = useState<Result>();
   const [share, onProgress] = useState(0);
   const [problem, setProblem] = useState<string>();
   useEffect(() => {
     const stop = new AbortController();
-    play?.({ signal: stop.signal, onProgress }).then(
-      (next) => setResult((before) => next ?? before),
-      (error: unknown) => setProblem(errorMessage(error)),
-    );
+    play?.({ signal: stop.signal, onProgress }).then(setResult, (error: unknown) => {
+      if (!stop.signal.aborted) setProblem(errorMessage(error));
+    });
     return () => stop.abort();
   }, [play]);
   return { result, share, problem };

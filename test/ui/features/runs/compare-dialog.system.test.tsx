@@ -102,6 +102,18 @@ test('the figures of runs beyond a timeline cover all of them, and the clock rea
   expect(await readNodes()).toMatch(/^At 13\.900\ss.*down/);
 }, 240_000);
 
+test('a difference that the ends of long runs no longer hold is named and shown, as are the ends', async () => {
+  const load = { atUs: 0, action: { type: 'set-load', load: defaultLoad } } as const;
+  const kill = { atUs: 900_000, action: { type: 'kill', node: 'n9' } } as const;
+  const long = { config: nine, untilUs: 20_000_000 };
+  expect(await compare({ ...long, actions: [load] }, { ...long, actions: [load, kill] })).toMatch(
+    /^From 0\.900 s on they differ: only the second run has the action “kill n9”\. At 20\.000 s, /,
+  );
+  expect(await readNodes()).toMatch(/^At 0\.900\ss.*n9\w+, term 1, log up to 1\d\d, [^n]*down/);
+  await pressOnSlider('End');
+  expect(await readNodes()).toMatch(/^At 20\.000\ss.*n9\w+, term 1, log up to \d{4}/);
+}, 240_000);
+
 test('a comparison shows the outages, the stalls and the requests of both runs, and marks the rows that differ', async () => {
   const request = write(1_000_000, 'x', '1');
   await compare(
