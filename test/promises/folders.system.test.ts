@@ -1,3 +1,5 @@
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { RunningCommand } from '../cli/run-whitewater.ts';
@@ -49,5 +51,22 @@ it.each(listReleasesWith('machine-folders.tar.gz'))(
       }
     }
     await expect.poll(() => listMembers(port, headers)).toBe(`n1 voter,n2 voter,${tabNode} learner`);
+  },
+);
+
+it.each(listReleasesWith('local-port'))(
+  'host serves its own page at the port that $name remembered',
+  async (release) => {
+    const data = await mkdtemp(join(tmpdir(), 'whitewater-promises-'));
+    onTestFinished(() => rm(data, { recursive: true, maxRetries: 5 }));
+    // Another program may listen at the stored port.
+    const [port, localPort] = [await reservePorts(1), await reservePorts(1)];
+    const stored = release.read('local-port').replace(String(release.expected.localPort), String(localPort));
+    await writeFile(join(data, 'local-port'), stored);
+    const flags = ['--no-open', '--address', '127.0.0.1', '--port', String(port), '--data', data, '--json'];
+    const host = new RunningCommand(['host', ...flags], { XDG_STATE_HOME: data });
+    onTestFinished(async () => void (await host.end()));
+    const { localPage } = await host.waitForFact('hosting');
+    expect(localPage).toContain(`http://127.0.0.1:${localPort}/`);
   },
 );

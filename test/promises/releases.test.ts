@@ -13,9 +13,11 @@ import { readTimeline } from '../../src/core/check/traces/timeline-reader.ts';
 import type { Trace } from '../../src/core/check/traces/trace.ts';
 import { encodeHardState, HARD_STATE_KEY } from '../../src/core/storage/codec.ts';
 import type { TimelineEvent } from '../../src/core/timeline/events/event.ts';
+import { webStorage } from '../../src/play/control/browser/stored-names.ts';
 import { RecordingCipher } from '../../src/play/control/remote/recording/recording-format.ts';
 import { RecordingList } from '../../src/play/control/remote/recording/recording-list.ts';
 import { readRecording } from '../../src/play/control/remote/recording/restore-recording.ts';
+import { storeTails } from '../../src/play/control/remote/recording/tail.ts';
 import { decodeStory } from '../../src/play/control/run/run-link.ts';
 import { readVersions } from '../../src/ui/features/build/earlier-versions.ts';
 import { MemoryRecordings, type StoredRecording } from '../play/control/remote/recording/memory-recordings.ts';
@@ -131,6 +133,13 @@ it('the real timeline of 2.1.0 keeps its date, the absence of its page, and the 
   expect(listMarkedActions(events)).toEqual(MARKED_ACTIONS);
 });
 
+it('the real timeline of 2.2.0 keeps the node that a split and a heal have moved', () => {
+  const { events } = readStoredTrace('2.2.0', 'timeline.ndjson.gz');
+  const commands = events.flatMap(({ event }) => (event.type === 'action' ? (event.command ?? []) : []));
+  const moves = commands.flatMap(({ action, moved = [] }) => moved.map((node) => `${action.type} ${node}`));
+  expect([...new Set(moves)]).toEqual(['split n1', 'heal n1']);
+});
+
 it.each(['trace.ndjson', 'trace-timeline.ndjson'])('%s of 2.1.0 says when the role of a node is unknown', (file) => {
   const { events } = readStoredTrace('2.1.0', file);
   expect(events.flatMap(({ actor, event }) => (event.type === 'role-unknown' ? actor : []))).toEqual([
@@ -143,11 +152,12 @@ it.each(['trace.ndjson', 'trace-timeline.ndjson'])('%s of 2.1.0 says when the ro
 it.each(listReleasesWith('recording.json'))(
   'the recording of $name opens whole, and only with its token',
   async (release) => {
-    const { token, events, actions, node = 'n1', keys, head: fields = {} } = release.expected.recording;
+    const { token, isOfGuest, events, actions, node = 'n1', keys, head: fields = {} } = release.expected.recording;
     const { head: stored, parts } = readStoredRecording(release);
-    expect(RecordingCipher.derive(`${token}x`).openHead(stored)).toBeUndefined();
+    const derive = isOfGuest === true ? RecordingCipher.deriveForGuest : RecordingCipher.derive;
+    expect(derive(`${token}x`).openHead(stored)).toBeUndefined();
 
-    const cipher = RecordingCipher.derive(token);
+    const cipher = derive(token);
     const head = cipher.openHead(stored) ?? expect.unreachable();
     expect(head).toMatchObject(fields);
     const { timeline, hasHole } = (await readRecording(head, parts, cipher)) ?? expect.unreachable();
@@ -167,6 +177,37 @@ it.each(listReleasesWith('recording-storage.json'))(
     const list = listStoredRecording(release);
     expect(await list.read()).toMatchObject({ recordings: [{ expiryMs: undefined }], unreadable: [] });
     expect(await (await list.open(RECORDING_ID, 'Lesson')).events()).toHaveLength(events);
+  },
+);
+
+it.each(listReleasesWith('guest-storage.json'))(
+  'the guest’s recording of $name expires, and opens with the stored invitation',
+  async (release) => {
+    const { events, expiryMs } = release.expected.recording;
+    stubStorage(release.read('guest-storage.json'));
+    const list = listStoredRecording(release);
+    expect(await list.read()).toMatchObject({ recordings: [{ expiryMs, mayStay: false }], unreadable: [] });
+    expect(await (await list.open(RECORDING_ID, 'Lesson')).events()).toHaveLength(events);
+  },
+);
+
+it.each(listReleasesWith('recording-session.json'))(
+  'the tail that a tab of $name has kept is added to its recording',
+  async (release) => {
+    const { events, keys } = release.expected.recording.withTail ?? expect.unreachable();
+    const session = new Map(
+      Object.entries(JSON.parse(release.read('recording-session.json')) as Record<string, string>),
+    );
+    stubStorage(release.read('guest-storage.json'));
+    vi.stubGlobal('sessionStorage', { getItem: session.get.bind(session) });
+    const id = webStorage.recording.read() ?? expect.unreachable();
+    const browser = new MemoryRecordings();
+    browser.stored.set(id, readStoredRecording(release));
+    const page = browser.openPage({ tail: webStorage.recordingTail.read() });
+    await storeTails(page);
+    const cluster = await new RecordingList(page).open(id, 'Lesson');
+    expect(await cluster.events()).toHaveLength(events);
+    expect((await cluster.status()).nodes.find((node) => node.id === 'n1')?.store).toEqual(keys);
   },
 );
 

@@ -11,13 +11,17 @@ import { unpackDataFolders } from './fixtures.ts';
 export const KNOWN_FILES = [
   'data-folders.tar.gz',
   'machine-folders.tar.gz',
+  'local-port',
   'peer-disks.json',
   'store.backup',
   'cluster.yml',
   'handed-in.link',
   'browser-storage.json',
+  'deleted-storage.json',
+  'guest-storage.json',
   'moves-storage.json',
   'recording.json',
+  'recording-session.json',
   'recording-storage.json',
   'runs-storage.json',
   'slot-storage.json',
@@ -60,6 +64,8 @@ interface Expected {
     readonly tabNode: string;
     readonly tabLastIndex: number;
   };
+  /** The port in `local-port`. */
+  readonly localPort: number;
   /** The content of `browser-storage.json`. */
   readonly pageKeys: Keys;
   readonly pageDatabase: string;
@@ -73,7 +79,11 @@ interface Expected {
     readonly names: readonly string[];
     readonly first: object;
     readonly attempts?: readonly object[];
+    /** The names that the person gave. */
+    readonly givenNames?: readonly string[];
   };
+  /** An action of the deleted cluster in the first slot of `deleted-storage.json`. */
+  readonly deletedAction: object;
   /** The file with the run of the first slot in `slot-storage.json`, and the id under which that run is saved. */
   readonly savedSlot: { readonly run: string; readonly id: string };
   /** For each tab of `tab-sessions.json`, the state that a reload restores. */
@@ -81,12 +91,17 @@ interface Expected {
   /** The content of `recording.json`. `actions` are the types of its actions. */
   readonly recording: {
     readonly token: string;
+    /** True if a guest's browser wrote it, with the second key of the invitation. */
+    readonly isOfGuest?: boolean;
     readonly events: number;
     readonly actions: string;
     /** A node that has `keys` at the end. The default is n1. */
     readonly node?: string;
     readonly keys: Keys;
     readonly head?: object;
+    readonly expiryMs?: number;
+    /** The recording with the tail in `recording-session.json`. */
+    readonly withTail?: { readonly events: number; readonly keys: Keys };
   };
   /** For each run, link or report, the events of its replay. */
   readonly replays?: Readonly<Record<string, { readonly events: number; readonly sha256: string }>>;

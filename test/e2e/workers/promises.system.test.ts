@@ -80,6 +80,20 @@ it.each(listReleasesWith('runs-storage.json'))(
   },
 );
 
+it.each(listReleasesWith('deleted-storage.json'))(
+  'the cluster that was deleted in $name stays deleted in a new tab',
+  async (release) => {
+    const storage = release.read('deleted-storage.json');
+    // Without the note, the slot's journal still restores the cluster.
+    const unnoted = await openPausedPlayground({ storage: storage.replace('whitewater.deleted-run/', 'unused/') });
+    expect((await getRun(unnoted.page)).actions.map(({ action }) => action)).toContainEqual(
+      release.expected.deletedAction,
+    );
+    const { page } = await openPausedPlayground({ storage });
+    expect((await getRun(page)).actions).toEqual([]);
+  },
+);
+
 it.each(listReleasesWith('browser-storage.json'))(
   'Build shows the code that $name stored in the browser',
   async (release) => {
