@@ -10,13 +10,13 @@ import { withBuiltSite } from './page-site.ts';
 const STALL_EVERY_US = 10_000_000;
 
 /** Times a run under load whose writes stall again and again, through the command and the page. */
-export async function timeStalls({ scale, folder, whitewater }: Inputs, time: TimeFeature): Promise<void> {
+export async function timeStalls({ scale, folder, whitewater: command }: Inputs, time: TimeFeature): Promise<void> {
   const count = 6 * scale;
   const run = drawStalls(count);
   await writeFile(join(folder, 'stalls.json'), JSON.stringify(run));
-  await time('command: check a minute under load, with 6 stalls', () => whitewater(['check', 'stalls.json']));
+  await time('command: check a minute under load, with 6 stalls', () => command(['check', 'stalls.json']));
   await time('command: export those stalls as html', async () => {
-    assert((await whitewater(['export', 'stalls.json', '--format=html'])).includes('writes stalled'));
+    assert((await command(['export', 'stalls.json', '--format=html'])).includes('writes stalled'));
   });
   await withBuiltSite(async (browser, url) => {
     const { page } = await openPage(browser, url);

@@ -81,7 +81,7 @@ async function playInTurn<Result>(
 function joinStretches(stretches: Pair<HeldStretch>, aroundUs: number): Part {
   const timelines = mapPair(stretches, ({ timeline }) => timeline);
   const startsUs = timelines.map((timeline) => (timeline.first === 0 ? 0 : (timeline.at(timeline.first)?.atUs ?? 0)));
-  timelines.forEach(packLater);
+  for (const timeline of timelines) packLater(timeline);
   return {
     timelines,
     fromUs: Math.min(aroundUs, Math.max(...startsUs)),
