@@ -242,6 +242,19 @@ describe('While a run is rebuilt', () => {
     expect(page.store.getState().view.world.machines).toMatchObject({ n2: { status: 'down' }, n3: { status: 'up' } });
   });
 
+  it('a Stop ends the replay of a link where it is', async () => {
+    const page = await open();
+    const run = { ...(await page.control.run()), untilUs: 60_000_000 };
+    await page.control.load(run);
+    const unsubscribe = page.control.subscribe((update) => {
+      if (update.type !== 'events' || update.clock.task === undefined) return;
+      unsubscribe();
+      void page.control.pause();
+    });
+    await page.actions.outOfSight(() => showLinked(page, { run, moment: { atUs: run.untilUs } }));
+    expect((await page.control.status()).clock.nowUs).toBeLessThan(run.untilUs);
+  });
+
   it('input beyond the maximum is refused with a reason', async () => {
     const { actions } = await open();
     await actions.outOfSight(async () => {

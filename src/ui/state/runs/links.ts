@@ -24,8 +24,9 @@ export async function showLinked(
     return;
   }
   const isShown = (): boolean => store.getState().control === control;
-  // A violation of an invariant pauses a run, once.
-  for (let attempt = 0; attempt < 2 && isShown(); attempt += 1) {
+  const hasViolation = (): boolean => (presentRunOf(control)?.timeline.outline.violations.length ?? 0) > 0;
+  // A violation of an invariant pauses a run, once. Any other pause is the person's Stop.
+  for (let attempt = 0; attempt < (hasViolation() ? 2 : 1) && isShown(); attempt += 1) {
     try {
       const { nowUs } = (await control.status()).clock;
       // A run that ends at its start can have actions too.
