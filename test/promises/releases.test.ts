@@ -140,6 +140,12 @@ it('the real timeline of 2.2.0 keeps the node that a split and a heal have moved
   expect([...new Set(moves)]).toEqual(['split n1', 'heal n1']);
 });
 
+it('the timeline of a trace of 2.2.0 keeps its assumed starts, and its terms without a sender', () => {
+  const events = readStoredTrace('2.2.0', 'trace-timeline.ndjson').events.map(({ event }) => event);
+  expect(events.filter((event) => event.type === 'started' && event.isAssumed === true)).toHaveLength(3);
+  expect(events.filter((event) => event.type === 'term-advanced' && event.from === undefined)).toHaveLength(5);
+});
+
 it.each(['trace.ndjson', 'trace-timeline.ndjson'])('%s of 2.1.0 says when the role of a node is unknown', (file) => {
   const { events } = readStoredTrace('2.1.0', file);
   expect(events.flatMap(({ actor, event }) => (event.type === 'role-unknown' ? actor : []))).toEqual([

@@ -36,6 +36,8 @@ type PlainEvent =
       readonly snapshot?: LogPlace & { readonly bytes: number };
       /** The last entry that compaction removed. */
       readonly base?: LogPlace;
+      /** No node has reported this start. The reader of a trace begins each node with it. */
+      readonly isAssumed?: true;
     } & LogEnd)
   /** The election deadline, or a leader's next heartbeat, is now `deadlineUs`. */
   | { readonly type: 'timer-set'; readonly deadlineUs: number }
@@ -55,8 +57,8 @@ type PlainEvent =
   | { readonly type: 'halted'; readonly reason: string };
 
 type RuledEvent =
-  /** A message from `from` had a higher term. The node adopts it and has no vote in it yet. */
-  | { readonly type: 'term-advanced'; readonly term: number; readonly from: NodeId }
+  /** A message from `from` had a higher term. The node adopts it and has no vote in it yet. A trace may not show the sender. */
+  | { readonly type: 'term-advanced'; readonly term: number; readonly from: NodeId | undefined }
   /** The node asks whether it would win an election in `forTerm`. Its own term stays. */
   | {
       readonly type: 'became-pre-candidate';

@@ -28,6 +28,8 @@ interface TracedNode {
   commit: number;
   diskId: string | undefined;
   writes: number;
+  /** Its last message. Only that can show from whom it has a new term. */
+  received?: SentLine;
   /** The last AppendEntries that it received from each node, to which it replies. */
   readonly appends: Map<NodeId, AppendEntries>;
 }
@@ -79,7 +81,7 @@ export class TraceInterpreter {
     const configuration = configurationOf(ids);
     for (const id of ids) {
       const empty = { term: 0, votedFor: undefined, lastIndex: 0, lastTerm: 0 };
-      this.#emit(id, { type: 'started', ...empty, configuration, deadlineUs: 0 });
+      this.#emit(id, { type: 'started', ...empty, configuration, deadlineUs: 0, isAssumed: true });
     }
     for (const line of this.#lines) {
       this.#nowUs = line.atUs;
@@ -181,7 +183,8 @@ export class TraceInterpreter {
       this.#emit(node.id, { type: 'became-candidate', term, lastLogIndex, lastLogTerm, rule: 'election-timeout' });
       Object.assign(node, { term, role, vote: node.id });
     } else if (isNewTerm && term > node.term) {
-      this.#emit(node.id, { type: 'term-advanced', term, from: this.#originOf(term, node), rule: 'higher-term' });
+      const from = findSender(node.received, term);
+      this.#emit(node.id, { type: 'term-advanced', term, from, rule: 'higher-term' });
       Object.assign(node, { term, vote: undefined });
     }
     if (vote !== undefined && vote !== node.vote) this.#vote(node, vote);
@@ -190,12 +193,6 @@ export class TraceInterpreter {
       this.#emit(node.id, { type: 'became-follower', term, leader: undefined, rule: 'higher-term' });
     } else if (role === 'unknown' && node.role !== 'unknown') this.#emit(node.id, { type: 'role-unknown' });
     Object.assign(node, { role, term });
-  }
-
-  /** The node that was first in that term, from which the others heard of it. */
-  #originOf(term: number, { id }: TracedNode): NodeId {
-    const others = [...this.#nodes.values()].filter((other) => other.id !== id);
-    return others.find((other) => other.term >= term)?.id ?? others[0]?.id ?? id;
   }
 
   #vote(node: TracedNode, candidate: NodeId): void {
@@ -323,6 +320,7 @@ export class TraceInterpreter {
   #receive(node: TracedNode, messageId: string): void {
     const sent = this.#sent.get(messageId);
     if (sent === undefined) return;
+    node.received = sent;
     const { from, message } = sent;
     if (message.type === 'append-entries') node.appends.set(from, message);
     this.#emit(node.id, { type: 'message-received', messageId, from, messageType: message.type });
@@ -359,4 +357,10 @@ export class TraceInterpreter {
   #emit(actor: string, event: EventBody): void {
     this.#events.push({ atUs: this.#nowUs, actor, event });
   }
+}
+
+function findSender(received: SentLine | undefined, term: number): NodeId | undefined {
+  return received !== undefined && 'term' in received.message && received.message.term === term
+    ? received.from
+    : undefined;
 }

@@ -126,7 +126,7 @@ export function readOrFail(read: () => Trace): ReadResult {
   }
 }
 
-/** The nodes of a foreign trace as n1, n2, ..., in the order of their names. */
+/** The nodes of a foreign trace as n1, n2, ... A node that has such a name keeps it, unless the program counts from n0. The others are in the order of their names. */
 export interface NamedNodes {
   readonly ids: ReadonlyMap<string, NodeId>;
   /** The foreign names. Empty if they are n1, n2, ... already. */
@@ -140,7 +140,10 @@ export function nameNodes(found: Iterable<string>, line: number): NamedNodes {
     throw new TraceError(line, `: the trace has ${countOf(names.length)} nodes; the limit is ${MAX_NODES}.`);
   }
   const nodes = nodeIds(names.length);
-  const ids = new Map(names.map((name, position) => [name, nodes[position] ?? '']));
+  const kept = new Set(names.includes('n0') ? [] : nodes.filter((id) => names.includes(id)));
+  const free = nodes.filter((id) => !kept.has(id)).values();
+  const given = names.map((name) => [name, kept.has(name) ? name : (free.next().value ?? '')] as const);
+  const ids = new Map(given.sort(([, one], [, other]) => nodes.indexOf(one) - nodes.indexOf(other)));
   const isSame = names.every((name) => ids.get(name) === name);
-  return { ids, names: isSame ? {} : Object.fromEntries(names.map((name) => [ids.get(name) ?? '', oneLine(name)])) };
+  return { ids, names: isSame ? {} : Object.fromEntries([...ids].map(([name, id]) => [id, oneLine(name)])) };
 }

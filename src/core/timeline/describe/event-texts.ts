@@ -41,7 +41,8 @@ export type EventTexts = {
 export const LEASE_LOST = 'it could not renew its lease';
 
 const election = {
-  'term-advanced': ({ term, from }, node) => `${node} moves to term ${term} (seen in a message from ${from})`,
+  'term-advanced': ({ term, from }, node) =>
+    `${node} moves to term ${term}${from === undefined ? '' : ` (seen in a message from ${from})`}`,
   'became-pre-candidate': ({ term, forTerm }, node) =>
     `${node} starts a pre-vote for term ${forTerm} and stays in term ${term}`,
   'became-candidate': ({ term }, node) => `${node} becomes a candidate in term ${term} and votes for itself`,
@@ -210,7 +211,8 @@ const fault = {
     if (isInitial === true) return `Before the page attached: ${text}`;
     return reader === undefined || isByMachine(action) ? capitalize(text) : `You ${text}`;
   },
-  started: ({ term, lastIndex, lastTerm, snapshot }, node) => {
+  started: ({ term, lastIndex, lastTerm, snapshot, isAssumed }, node) => {
+    if (isAssumed === true) return `${node} counts as a follower until the file tells its state`;
     if (term === 0 && lastIndex === 0) return `${node} starts as a follower with an empty disk`;
     const saved = snapshot === undefined ? '' : `, snapshot up to index ${snapshot.index}`;
     const log = lastIndex === 0 ? 'empty log' : `log up to index ${lastIndex} of term ${lastTerm}`;

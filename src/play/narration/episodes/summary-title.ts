@@ -123,6 +123,6 @@ function nameCalm(chronicle: Chronicle, { knowsRoles, provenance }: Excerpt): st
   if (provenance.origin === 'real' && !hasLeader) return 'the page saw no working leader at the end';
   if (laterOutages(chronicle).length > 0) return HAD_OUTAGE;
   if (provenance.origin === 'real') return 'the page saw no node fail';
-  if (!hasLeader) return 'no leader was elected yet';
+  if (!hasLeader) return elections.length === 0 ? 'no leader was elected yet' : 'no leader is known at the end';
   return provenance.origin === 'program' ? 'the cluster kept its leader' : 'no node failed';
 }

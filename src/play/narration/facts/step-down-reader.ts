@@ -65,10 +65,10 @@ export class StepDownReader {
   #explainTerm(
     view: View,
     leader: NodeView,
-    { term, from }: { readonly term: number; readonly from: NodeId },
+    { term, from }: { readonly term: number; readonly from: NodeId | undefined },
   ): StepDownCause {
     const winner = view.leaderChanges.find((change) => change.term === term);
-    const sender = view.nodes[from];
+    const sender = view.nodes[from ?? ''];
     if (winner !== undefined && !hasVotedForLoser(sender, winner.leader, term)) {
       return { type: 'new-leader', by: winner.leader, term };
     }
@@ -79,10 +79,10 @@ export class StepDownReader {
     const by = carriers.find(({ id }) => id === from) ?? carriers[0];
     if (by !== undefined) return { type: 'return', by: by.id, term: by.term, returned: returns.map(({ id }) => id) };
     if (sender === undefined || sender === leader || this.#run.origin === 'program') return { type: 'unknown' };
-    const candidate = [view.nodes[sender.votedFor ?? from] ?? sender, ...(winner ? [] : nodesOf(view))].find(
+    const candidate = [view.nodes[sender.votedFor ?? sender.id] ?? sender, ...(winner ? [] : nodesOf(view))].find(
       (node) => node.term === term && node.votedFor === node.id,
     );
-    if (candidate === undefined) return { type: 'higher-term', by: from, term };
+    if (candidate === undefined) return { type: 'higher-term', by: sender.id, term };
     if (candidate.id === leader.transferTo) return { type: 'transfer', by: candidate.id, term };
     // A later leader can have added a node that this one does not know.
     const isRemoved =

@@ -170,6 +170,8 @@ function describeLeader(
     const whom = unheard.length > 1 ? pluralize(unheard.length, 'node') : name(firstUnheard);
     return say(title, `Term ${term}. This page has no news from ${whom}.`);
   }
+  // A trace need not say when a node stops, or whom it reaches.
+  if (origin === 'program' && reach.count === reach.voters) return say(title, `Term ${term}.`);
   const wait = region === undefined || view.world.byHand === true ? undefined : describeWait(view, id);
   return say(
     title,

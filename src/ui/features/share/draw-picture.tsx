@@ -151,6 +151,7 @@ function describeSource(subject: Subject, playground: Playground, { fromUs, toUs
   const gap = lacksStart ? `Messages are kept from ${secondsOf(timeline.at(timeline.first)?.atUs ?? 0)} s on. ` : '';
   const title = subject === 'logs' ? `${headlineOf(playground).title}. ` : gap;
   if (clock.real !== undefined) return `${title}${clock.real.cluster}, real time ${time}. Whitewater`;
+  if ((clock.file?.origin ?? 'simulator') !== 'simulator') return `${title}Time in the file: ${time}. Whitewater`;
   const move = subject === 'diagram' || view.move === undefined ? '' : `, move ${view.move.number}`;
   return `${title}Virtual time ${time}${move}, seed ${seed}. Whitewater`;
 }

@@ -325,3 +325,23 @@ describe('A Raft trace with one change a line', () => {
     expect(violationIn(at(node, stepMs, changes))).toBe(invariant);
   });
 });
+
+it.each([
+  [['n1', '91bc', '8e9e'], { n1: 'n1', n2: '8e9e', n3: '91bc' }],
+  [['n5', 'n3', 'n1'], { n1: 'n1', n2: 'n5', n3: 'n3' }],
+  [['n2', 'n1', 'n0'], { n1: 'n0', n2: 'n1', n3: 'n2' }],
+])('the nodes %j are drawn as %j', (nodes, names) => {
+  expect(read(nodes.map((node) => ({ time: 0, node, term: 1 }))).names).toEqual(names);
+});
+
+it('a new term has a sender only if the last message of the node had that term', () => {
+  const { events } = read([...clean, { time: 300, node: 'S2', term: 2 }]);
+  const senders = events.flatMap(({ actor, event }) =>
+    event.type === 'term-advanced' ? [[actor, event.term, event.from]] : [],
+  );
+  expect(senders).toEqual([
+    ['n2', 1, 'n1'],
+    ['n3', 1, undefined],
+    ['n2', 2, undefined],
+  ]);
+});

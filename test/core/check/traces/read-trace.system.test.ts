@@ -135,7 +135,7 @@ describe('A Raft trace', () => {
     const texts = trace.events.map((event) => describeEvent(event).text);
     expect(texts.slice(2)).toEqual([
       'n1 becomes a candidate in term 1 and votes for itself',
-      'n2 moves to term 1 (seen in a message from n1)',
+      'n2 moves to term 1',
       'n2 votes for n1 in term 1',
       "n1 counts n2's vote: has 2 votes, needs 2",
       'n1 becomes the leader of term 1',
