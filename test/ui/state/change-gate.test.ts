@@ -6,6 +6,7 @@ import { MAX_WAITING_INPUTS } from '../../../src/ui/state/input-queue.ts';
 import { wirePlayground } from '../../../src/ui/state/playground.ts';
 import { runOnPage } from '../../../src/ui/state/run-on-page.ts';
 import { showLinked } from '../../../src/ui/state/runs/links.ts';
+import { RunMonitor } from '../../../src/ui/state/runs/run-monitor.ts';
 import { createSimulatedCluster } from '../../support/simulated-cluster.ts';
 
 /** A paused cluster at 900 ms, in which n1 was killed at 700 ms. */
@@ -244,7 +245,7 @@ describe('While a run is rebuilt', () => {
 
   it('a Stop ends the replay of a link where it is', async () => {
     const page = await open();
-    const run = { ...(await page.control.run()), untilUs: 60_000_000 };
+    const run = { ...(await page.control.run()), untilUs: 3_600_000_000 };
     await page.control.load(run);
     const unsubscribe = page.control.subscribe((update) => {
       if (update.type !== 'events' || update.clock.task === undefined) return;
@@ -253,6 +254,19 @@ describe('While a run is rebuilt', () => {
     });
     await page.actions.outOfSight(() => showLinked(page, { run, moment: { atUs: run.untilUs } }));
     expect((await page.control.status()).clock.nowUs).toBeLessThan(run.untilUs);
+  });
+
+  it('a violation does not end the replay of a link', async () => {
+    const page = await open();
+    const saved = await page.control.run();
+    const config = { ...saved.config, sabotages: ['vote-before-disk'] as const };
+    const run = { ...saved, config, untilUs: 300_000_000 };
+    await page.control.load(run);
+    const monitor = new RunMonitor({ ...page, wallMs: () => 0 });
+    page.frame();
+    await page.actions.outOfSight(() => showLinked(page, { run, moment: { atUs: run.untilUs } }));
+    expect(monitor.hasViolation).toBe(true);
+    expect((await page.control.status()).clock.nowUs).toBe(run.untilUs);
   });
 
   it('input beyond the maximum is refused with a reason', async () => {

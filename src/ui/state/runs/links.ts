@@ -2,6 +2,7 @@ import type { LinkedRun } from '../../../play/control/run/run-link.ts';
 import type { PlaygroundContextValue } from '../hooks.ts';
 import { placementOf } from '../stage-view.ts';
 import type { Playground, PlaygroundStore } from '../store.ts';
+import { interruptedRuns } from './interrupted-runs.ts';
 import { presentRunOf } from './saved-runs.ts';
 
 /** This panel lists the runs in the sender's browser, so a link opens it only if it was maximised. */
@@ -24,9 +25,11 @@ export async function showLinked(
     return;
   }
   const isShown = (): boolean => store.getState().control === control;
-  const hasViolation = (): boolean => (presentRunOf(control)?.timeline.outline.violations.length ?? 0) > 0;
-  // A violation of an invariant pauses a run, once. Any other pause is the person's Stop.
-  for (let attempt = 0; attempt < (hasViolation() ? 2 : 1) && isShown(); attempt += 1) {
+  const wasInterrupted = (): boolean => {
+    const present = presentRunOf(control);
+    return present !== undefined && interruptedRuns.delete(present.timeline);
+  };
+  for (let attempt = 0; isShown() && (attempt === 0 || wasInterrupted()); attempt += 1) {
     try {
       const { nowUs } = (await control.status()).clock;
       // A run that ends at its start can have actions too.

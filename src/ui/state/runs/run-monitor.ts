@@ -5,6 +5,7 @@ import { isSameData } from '../../../core/run/world.ts';
 import type { Timeline } from '../../../core/timeline/timeline.ts';
 import type { PlaygroundActions } from '../store.ts';
 import type { FrameScheduler } from '../frame-scheduler.ts';
+import { interruptedRuns } from './interrupted-runs.ts';
 import { toldUntilUs } from './told-past.ts';
 
 /** The share of a frame that catching up can take, in milliseconds. */
@@ -144,6 +145,7 @@ export class RunMonitor {
     if (isKnown || this.#isTold() || this.#options.isQuiet?.() === true) return;
     this.#toShow = this.#run?.report.violation?.events.at(-1)?.index;
     const { actions } = this.#options;
+    if (this.#timeline !== undefined) interruptedRuns.add(this.#timeline);
     actions.attempt(() => control.pause());
     actions.show('invariants');
     this.#publish();
