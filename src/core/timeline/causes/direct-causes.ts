@@ -81,6 +81,10 @@ function findStepCauses(effect: Effect): DirectCauses {
         arrival?.type === 'message-received' ? findLast(before, arrival.from, commits(event.commitIndex)) : undefined;
       return { cause, others: withOptional(others, byLeader) };
     }
+    case 'term-advanced':
+      // A trace need not show the message that brought the term.
+      if (event.from === undefined) return {};
+      break;
     case 'entries-truncated':
       return findAppend(effect) ?? findInTurn(effect);
     case 'entries-appended': {

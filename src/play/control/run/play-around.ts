@@ -49,6 +49,7 @@ async function play(
   see?: SeeEvents,
 ): Promise<PlayedWhole> {
   const timeline = new Timeline(run.config, { getPacker: loadPacker(), maxArchivedEvents: 0 });
+  const endsEarly = see === undefined;
   let around: HeldStretch | undefined;
   let eventsAfter = 0;
   try {
@@ -61,7 +62,7 @@ async function play(
         if (timeline.view.atUs > aroundUs) eventsAfter += events.length;
         if (eventsAfter <= MAX_EVENTS_AFTER) return;
         around ??= { timeline: timeline.copyHeld(), untilUs: timeline.view.atUs };
-        if (see === undefined) throw new Stop();
+        if (endsEarly) throw new Stop();
       },
       (share) => {
         signal.throwIfAborted();

@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { InvariantChecker } from '../../../../src/core/check/invariants/invariant-checker.ts';
 import { raftTraceReader } from '../../../../src/core/check/traces/raft-trace-reader.ts';
+import { findDirectCauses } from '../../../../src/core/timeline/causes/direct-causes.ts';
+import { Timeline } from '../../../../src/core/timeline/timeline.ts';
 import type { ReadOptions, Trace } from '../../../../src/core/check/traces/trace.ts';
 
 type Line = Readonly<Record<string, unknown>>;
@@ -344,4 +346,12 @@ it('a new term has a sender only if the last message of the node had that term',
     ['n3', 1, undefined],
     ['n2', 2, undefined],
   ]);
+});
+
+it('a message of an older term is not the cause of a new term', () => {
+  const { config, events } = read([...clean.slice(0, 2), { time: 8, node: 'S2', receive: 1, term: 2 }]);
+  const timeline = new Timeline(config);
+  timeline.append(events);
+  const index = events.findIndex(({ event }) => event.type === 'term-advanced');
+  expect([events[index - 1]?.event.type, findDirectCauses(timeline, index, 0)]).toEqual(['message-received', {}]);
 });
