@@ -15,6 +15,8 @@ const options = { viewport: { width: 1366, height: 650 }, frameMs: FEW_FRAMES_MS
 const slow = { timeout: 400_000 };
 
 const buttonOf = (page: Page, name: string): Locator => page.getByRole('button', { name, exact: true });
+const buttonFor = (page: Page, name: string, entry: string): Locator =>
+  page.getByRole('button', { name, description: entry, exact: true });
 const cardOf = (page: Page): Locator => page.getByRole('region', { name: /^Challenge: / });
 const hasKill = async (page: Page): Promise<boolean> =>
   (await getRun(page)).actions.some(({ action }) => action.type === 'kill');
@@ -62,16 +64,18 @@ it('a new tab continues a deleted cluster only after Undo, and Runs keeps the fo
     await page.keyboard.press(key);
     await expect.poll(() => readFocus(page)).toBe(`More for “${name}”`);
   }
-  expect([await buttonOf(page, 'Open “Mine”').count(), await buttonOf(page, 'Compare “Mine”').count()]).toEqual([1, 1]);
+  expect([await buttonFor(page, 'Open', 'Mine').count(), await buttonFor(page, 'Compare', 'Mine').count()]).toEqual([
+    1, 1,
+  ]);
 
   const remove = async (): Promise<void> => {
     await chooseInMenu(page, 'Mine', 'Delete');
-    await buttonOf(page, 'Open “Mine”').waitFor({ state: 'detached' });
+    await buttonFor(page, 'Open', 'Mine').waitFor({ state: 'detached' });
     await expect.poll(() => readFocus(page)).toBe('Undo');
   };
   await remove();
   await page.keyboard.press('Enter');
-  await buttonOf(page, 'Open “Mine”').waitFor();
+  await buttonFor(page, 'Open', 'Mine').waitFor();
   await expect.poll(() => readFocus(page)).toBe('runs-scroll');
   const third = await openPlayground({ ...options, context });
   expect(await hasKill(third.page)).toBe(true);
@@ -144,7 +148,7 @@ it('an attempt has one entry after its challenge is left, and Start again holds 
   expect((await getStatus(page)).cuts).toEqual([]);
 
   expect(await listEntries(page)).toEqual([entry]);
-  await buttonOf(page, `Open “${entry}”`).click();
+  await buttonFor(page, 'Open', entry).click();
   await cardOf(page).getByText('1 move').waitFor();
   await leave();
   expect(await listEntries(page)).toEqual([entry]);

@@ -72,10 +72,7 @@ it.each(listReleasesWith('runs-storage.json'))(
     await runCommand(page, 'runs');
     for (const name of names) await page.getByText(name).first().waitFor();
     expect(await getRun(page)).not.toMatchObject(first);
-    await page
-      .getByRole('button', { name: /^Open “/ })
-      .first()
-      .click();
+    await page.getByRole('button', { name: 'Open', exact: true }).first().click();
     await expect.poll(() => getRun(page)).toMatchObject(first);
   },
 );

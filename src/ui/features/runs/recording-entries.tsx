@@ -1,6 +1,6 @@
 import { Ellipsis } from 'lucide-react';
 import { DropdownMenu } from 'radix-ui';
-import { useState } from 'react';
+import { useId, useState } from 'react';
 import { errorMessage } from '../../../core/base/errors.ts';
 import { pluralize } from '../../../core/base/text.ts';
 import type { ListedRecording, RecordingList } from '../../../play/control/remote/recording/recording-list.ts';
@@ -100,18 +100,15 @@ interface RecordingRowProps {
 
 function RecordingRow({ recording, isShown, isOpening, onOpen, onDelete }: RecordingRowProps) {
   const name = nameRecording(recording);
+  const nameId = useId();
   return (
     <div className="run-row" data-present={isShown ? '' : undefined}>
       <div className="run-name">
-        <strong>{name}</strong>
+        <strong id={nameId}>{name}</strong>
       </div>
       <div className="run-buttons">
         {!isShown && (
-          <Button
-            aria-label={`${isOpening ? 'Opening' : 'Open'} “${name}”`}
-            disabled={isOpening}
-            onClick={() => onOpen(false)}
-          >
+          <Button aria-describedby={nameId} disabled={isOpening} onClick={() => onOpen(false)}>
             {isOpening ? 'Opening…' : 'Open'}
           </Button>
         )}

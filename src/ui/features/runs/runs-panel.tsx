@@ -1,6 +1,6 @@
 import { Columns2, Ellipsis, GitBranch } from 'lucide-react';
 import { DropdownMenu } from 'radix-ui';
-import { type ReactNode, useCallback, useEffect, useRef, useState } from 'react';
+import { type ReactNode, useCallback, useEffect, useId, useRef, useState } from 'react';
 import { flushSync } from 'react-dom';
 import { Button, IconButton } from '../../widgets/button.tsx';
 import { NO_PROGRAM_RUN } from '../../../exam/browser/program-limits.ts';
@@ -199,6 +199,7 @@ function RunRow({ run, isPresent, change, onDelete, counterpart, onCompare }: Ru
   const saved = savedRunsOf(store, actions);
   const [isRenaming, setRenaming] = useState(false);
   const menuButton = useRef<HTMLButtonElement>(null);
+  const nameId = useId();
   const { id, name, parent } = run;
   const end = momentOf(run.run.untilUs, 3);
   // The name of an attempt has its moves, and its run also has the actions of the challenge's start.
@@ -229,7 +230,7 @@ function RunRow({ run, isPresent, change, onDelete, counterpart, onCompare }: Ru
             }}
           />
         ) : (
-          <strong>
+          <strong id={nameId}>
             {parent !== undefined && <GitBranch size={16} aria-hidden="true" />}
             {name}
           </strong>
@@ -237,14 +238,14 @@ function RunRow({ run, isPresent, change, onDelete, counterpart, onCompare }: Ru
       </div>
       <div className="run-buttons">
         {!isPresent && (
-          <Button aria-label={`Open “${name}”`} onClick={() => change(() => openSavedRun({ store, actions }, run))}>
+          <Button aria-describedby={nameId} onClick={() => change(() => openSavedRun({ store, actions }, run))}>
             Open
           </Button>
         )}
         <Button
           look="quiet"
           icon={Columns2}
-          aria-label={`Compare “${name}”`}
+          aria-describedby={nameId}
           disabled={counterpart === undefined}
           title={counterpart === undefined ? 'There is no other run yet.' : undefined}
           onClick={() => counterpart !== undefined && onCompare([counterpart, id])}
