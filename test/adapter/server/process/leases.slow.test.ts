@@ -44,39 +44,39 @@ async function writeValue(value: string, except?: string): Promise<NodeProcess> 
   return outcome.type === 'applied' ? leader : writeValue(value, except);
 }
 
-/** Waits until that node answers a read under a lease. */
-function waitForLeaseRead(leader: NodeProcess): Promise<ClientReply['outcome']> {
+/** Writes the value, and returns a leader that has then read it under a lease. On a busy machine, the leader can change in between. */
+function writeAndReadUnderLease(value: string): Promise<NodeProcess> {
   return eventually('a read under a lease', async () => {
+    const leader = await writeValue(value);
     const outcome = await request(leader, createLeaseRead());
-    return outcome.type === 'read' && outcome.via === 'lease' ? outcome : undefined;
+    if (outcome.type !== 'read' || outcome.via !== 'lease') return undefined;
+    expect(outcome.result).toMatchObject({ type: 'ok', value });
+    return leader;
   });
 }
 
 describe('A leader process with leases', () => {
   it.runIf(isPosix)('answers no stale read after it was suspended for longer than its lease', async () => {
     await startCluster();
-    let leader = await writeValue('old');
     for (let round = 0; round < 2; round++) {
-      expect(await waitForLeaseRead(leader)).toMatchObject({ result: { type: 'ok' } });
+      const leader = await writeAndReadUnderLease(`old ${round}`);
       leader.signal('SIGSTOP');
       // It reads the request when it resumes, before it can learn of another leader.
       const answer = request(leader, createLeaseRead());
-      const next = await writeValue(`new ${round}`, leader.id);
+      await writeValue(`new ${round}`, leader.id);
       leader.signal('SIGCONT');
       expect(await answer).toMatchObject({ type: 'not-leader' });
-      leader = next;
     }
   });
 
   it.runIf(isPosix)('answers no read when it cannot renew its lease', async () => {
     await startCluster();
-    const leader = await writeValue('old');
-    await waitForLeaseRead(leader);
+    const leader = await writeAndReadUnderLease('old');
     const others = ids.filter((id) => id !== leader.id).map((id) => cluster.node(id));
     for (const other of others) other.signal('SIGSTOP');
     await eventually('it steps down', async () => ((await leader.status())?.role !== 'leader' ? true : undefined));
     expect(await request(leader, createLeaseRead())).toMatchObject({ type: 'not-leader' });
     for (const other of others) other.signal('SIGCONT');
-    await waitForLeaseRead(await writeValue('new'));
+    await writeAndReadUnderLease('new');
   });
 });
