@@ -61,9 +61,7 @@ function BackButton({ isSecond }: { readonly isSecond: boolean }) {
       ? 'Start my own cluster'
       : 'Back to my cluster';
   const store = usePlaygroundStore();
-  const goBack = async (): Promise<void> => {
-    await openPlayAfter(returnToOwnCluster(store, actions));
-  };
+  const goBack = (): Promise<void> => openPlayAfter(returnToOwnCluster(store, actions));
   return (
     <Button
       look="quiet"

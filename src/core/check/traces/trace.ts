@@ -126,7 +126,10 @@ export function readOrFail(read: () => Trace): ReadResult {
   }
 }
 
-/** The nodes of a foreign trace as n1, n2, ... A node that has such a name keeps it, unless the program counts from n0. The others are in the order of their names. */
+/**
+ * The nodes of a foreign trace as n1, n2, ... A node that has such a name keeps it, unless the program counts from n0. The others are
+ * in the order of their names.
+ */
 export interface NamedNodes {
   readonly ids: ReadonlyMap<string, NodeId>;
   /** The foreign names. Empty if they are n1, n2, ... already. */

@@ -85,9 +85,7 @@ function DropZone() {
 function Samples() {
   const actions = useActions();
   const store = usePlaygroundStore();
-  const open = async (path: string): Promise<void> => {
-    await openPlayAfter(openSample(store, path, actions));
-  };
+  const open = (path: string): Promise<void> => openPlayAfter(openSample(store, path, actions));
   return (
     <ul className="inspect-samples">
       {sampleTraces.map(({ name, path }) => (

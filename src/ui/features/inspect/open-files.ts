@@ -77,9 +77,7 @@ export async function openDropped(
   for (const entry of entries) await collect(entry, files);
   const [first] = files;
   if (first === undefined) throw new ClusterError('There is no file in this folder.');
-  const openInPlay = async (file: File): Promise<void> => {
-    await openPlayAfter(openFile(store, file, actions));
-  };
+  const openInPlay = (file: File): Promise<void> => openPlayAfter(openFile(store, file, actions));
   const story = files.length === 1 ? await detectStory(first.file) : 'no';
   if (story === 'yes') return openStory(first.file);
   if (files.length === 1 && (await hasOwnReader(first.file))) return openInPlay(first.file);

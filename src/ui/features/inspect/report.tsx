@@ -33,9 +33,7 @@ export function Report() {
   }
   if (explained === undefined) return null;
   const { report, answer, details, recoveries, html, groups } = isRedacted ? explained.redacted : explained;
-  const showGroup = async (): Promise<void> => {
-    await openPlayAfter(drawGroup(store, actions, groups));
-  };
+  const showGroup = (): Promise<void> => openPlayAfter(drawGroup(store, actions, groups));
   const copy = async (): Promise<void> => {
     try {
       await navigator.clipboard.writeText(`${report}\n`);
