@@ -48,3 +48,32 @@ it('the export of a lost quorum invents no disk, no sender and no missing electi
   const excerpt = excerptOf(timeline, {}, { seed: 0, untilUs: timeline.view.atUs, provenance });
   expect(finish(createReport(excerpt)).title).toBe('No leader is known at the end');
 });
+
+it('a killed leader is down from the next election until its start, and does not step down', async () => {
+  const { trace } = await showOnStage('leader-killed-3.5.30', 'n1', 'n2', 'n3');
+  const story = trace.events.flatMap(({ atUs, actor, event }) => {
+    const what = event.type === 'action' ? event.action.type : `${actor} ${event.type}`;
+    return /kill|revive|n1 became-follower|n3 became-(?:candidate|leader)/.test(what)
+      ? [[what, Math.round(atUs / 1_000)]]
+      : [];
+  });
+  expect(story).toEqual([
+    ['kill', 2_135],
+    ['n3 became-candidate', 2_135],
+    ['n3 became-leader', 2_138],
+    ['revive', 2_260],
+  ]);
+});
+
+it('logs do not show when a leader stopped or whether a vote arrived, so the export does not claim either', async () => {
+  const { trace, timeline } = await showOnStage('leader-killed-3.5.30', 'n1', 'n2', 'n3');
+  const provenance = { origin: trace.origin, invariants: trace.invariants };
+  const excerpt = excerptOf(timeline, {}, { seed: 0, untilUs: timeline.view.atUs, provenance });
+  const { facts } = finish(createReport(excerpt));
+  expect(Object.fromEntries(facts.map(({ subject, text }) => [subject, text]))).toMatchObject({
+    Faults: 'n1 was down for at least 125 ms.',
+    Outages: 'The file shows an outage, but not when it began.',
+  });
+  const texts = trace.events.map((timed, at) => describe(timed, timeline.viewAfter(at - 1)).text);
+  expect(texts).toContain('n2 gives n1 its vote in term 2; the file does not show that it arrives');
+});

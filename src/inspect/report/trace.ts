@@ -8,13 +8,18 @@ import { traceUnlogged } from './unlogged-members.ts';
 /** The ring has no room for more, and the ends of the logs are what differs. */
 const MAX_ENTRIES = 200;
 
+/** The lines of one start are at most this far apart. */
+const START_LINES = 4;
+
+const MICROSECOND_MS = 0.001;
+
 /**
  * Returns what the logs tell, and after it the state of the disks, as a Raft trace (docs/reference/trace-format.md). Each line has a note that names
  * its source.
  */
 export function traceOf(report: GroupReport): string {
   const { members } = report;
-  const events = withoutCopies(report.events);
+  const events = joinStarts(withoutCopies(report.events));
   const times = commonTimes(events, compareClocks(events));
   const unlogged = traceUnlogged(report, events, times);
   const logged = events.map(({ member, change, path, line }, at) => ({
@@ -53,7 +58,7 @@ export function isTraceOfReport(start: string): boolean {
 
 /**
  * Returns a line for each leader whose process ended, because no log says when. The member is drawn as stopped from the latest possible
- * moment on: when another member requests votes, or it starts again.
+ * moment on: just before another member requests votes, or when it starts again.
  */
 function stopsOf(
   { elections, ends }: GroupReport,
@@ -77,7 +82,7 @@ function stopsOf(
     }
     const lastMs = times[last] ?? 0;
     const later = candidacies.filter(({ member, ms, ...other }) => member !== node && other.term > term && ms > lastMs);
-    const stopMs = later.reduce((earliest, { ms }) => Math.min(earliest, ms), startMs);
+    const stopMs = later.reduce((earliest, { ms }) => Math.min(earliest, ms - MICROSECOND_MS), startMs);
     // A start ends the process before it.
     if (stopMs === startMs && startMs !== Infinity) return [];
     const note = `The process had ended by now (${path}:${end.line})`;
@@ -94,6 +99,23 @@ function withoutCopies(events: readonly LogEvent[]): readonly LogEvent[] {
     paths.set(key, first);
     return first === path;
   });
+}
+
+/**
+ * A starting etcd says that it became a follower, and only then that it has started. Makes one event of the two, because the first
+ * alone would show the former process as it steps down.
+ */
+function joinStarts(events: readonly LogEvent[]): readonly LogEvent[] {
+  const joined: LogEvent[] = [];
+  for (const event of events) {
+    const { path, member, line, change } = event;
+    const last = joined.at(-1);
+    const isNear = last?.path === path && last.member === member && line - last.line <= START_LINES;
+    const isOfStart = isNear && last.change.role === 'follower' && last.change.term === (change.term ?? -1);
+    if (change.running === true && isOfStart) joined[joined.length - 1] = { ...last, change };
+    else joined.push(event);
+  }
+  return joined;
 }
 
 /** The end of the log without gaps, and what is committed of it, if the disk tells that. */

@@ -244,9 +244,10 @@ const fault = {
 } satisfies Partial<EventTexts>;
 
 const message = {
-  'message-sent': ({ message, to, isDuplicate, delivery }, from, _atUs, _before, reader) => {
+  'message-sent': ({ message, to, isDuplicate, delivery }, from, _atUs, before, reader) => {
     const duplicate = isDuplicate ? ' (duplicated by the link)' : '';
-    const loss = { sent: '', lost: '; the link loses it', cut: '; the link is cut' }[delivery];
+    const lost = before?.isTrace ? '; the file does not show that it arrives' : '; the link loses it';
+    const loss = { sent: '', lost, cut: '; the link is cut' }[delivery];
     return `${describeMessage(message, from, to, reader)}${duplicate}${loss}`;
   },
   'message-received': ({ messageId, messageType, from }, actor, _, before, reader) => {

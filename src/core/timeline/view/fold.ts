@@ -118,6 +118,7 @@ function foldEvent(draft: Draft, { actor, event }: TimelineEvent): void {
       foldClientEvent(draft, actor, event);
       return;
     case 'started':
+      if (event.isAssumed === true) draft.isTrace = true;
       loseMessagesTo(draft, (receiver) => receiver === actor);
       foldNodeEvent(draft, actor, event.type, event);
       return;

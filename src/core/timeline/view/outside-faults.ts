@@ -85,7 +85,7 @@ export function findNewOutageStart(draft: Draft, timed: TimelineEvent): Doubts &
   if (leaderContact === undefined) {
     // The page has seen no heartbeat of the leader, which may have lost its majority before the page opened.
     const isUnproven = wasUnknown || world.nodes.length > 1;
-    return { atUs, ...(isUnproven && draft.hasHearing && { isLowerBound: true }) };
+    return { atUs, ...(isUnproven && (draft.hasHearing ?? draft.isTrace) && { isLowerBound: true }) };
   }
   const { leader, majorityUs, provenUs } = leaderContact;
   const isOutsideKill = event.type === 'action' && event.action.type === 'kill' && event.command === undefined;

@@ -65,6 +65,8 @@ export interface View {
   readonly otherOutages?: readonly Outage[] | undefined;
   /** Set once the events tell when the page lacked those of a node. See `contact.ts`. */
   readonly hasHearing?: true | undefined;
+  /** The events come from a Raft trace, which need not show when a leader stops or loses its majority. */
+  readonly isTrace?: true | undefined;
   /** Set from a reload of a real cluster's page until it has news of each node. See `absence.ts`. */
   readonly absence?: Absence | undefined;
   /**
@@ -329,6 +331,7 @@ export function openDraft(view: View): Draft {
     interruptions: view.interruptions,
     otherOutages: view.otherOutages,
     hasHearing: view.hasHearing,
+    isTrace: view.isTrace,
     absence: view.absence,
     traffic: view.traffic,
     stalls: view.stalls,
@@ -369,6 +372,7 @@ export function closeDraft(draft: Draft): View {
     interruptions,
     ...(draft.otherOutages && { otherOutages: draft.otherOutages }),
     ...(draft.hasHearing && { hasHearing: true }),
+    ...(draft.isTrace && { isTrace: true }),
     ...(draft.absence && { absence: draft.absence }),
     traffic,
     stalls: draft.stalls,

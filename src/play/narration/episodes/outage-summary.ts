@@ -94,7 +94,7 @@ function hasGlimpse({ outages }: Chronicle): boolean {
 
 function tellNoOutage(chronicle: Chronicle, first: Outage | undefined, excerpt: Excerpt): string {
   const { origin } = excerpt.provenance;
-  if (hasGlimpse(chronicle)) return GLIMPSE;
+  if (hasGlimpse(chronicle)) return origin === 'program' ? 'The file shows an outage, but not when it began.' : GLIMPSE;
   const terms = new Set(
     [...excerpt.spans.values()].flat().flatMap(({ role, term }) => (role === 'leader' ? term : [])),
   );
@@ -103,7 +103,7 @@ function tellNoOutage(chronicle: Chronicle, first: Outage | undefined, excerpt: 
   // The first outage of a real cluster is only the wait for its first reports.
   const start =
     first?.end && origin === 'simulator' ? `The first leader was ready at ${reportMoment(first.end.atUs)}. ` : '';
-  const view = origin === 'real' ? 'As far as the events show, ' : '';
+  const view = origin === 'simulator' ? '' : 'As far as the events show, ';
   if (chronicle.stalls.length === 0) {
     return start + capitalize(`${view}${start === '' ? '' : 'after that, '}there was no outage.`);
   }
@@ -134,7 +134,8 @@ function tellSeenOutages(
     isEstimate: later.some((one) => one.isEstimate === true && lengthOf(one, toUs) === longestUs),
     isLowerBound: doubts.isLowerBound,
   });
-  const mayLackOne = chronicle.blindSpots.length > 0 || hasGlimpse(chronicle);
+  const mayLackOne =
+    excerpt.provenance.origin !== 'program' && (chronicle.blindSpots.length > 0 || hasGlimpse(chronicle));
   const longest = hasSeveral && `The longest outage${mayLackOne ? ' that the page saw' : ''} took ${length}.`;
   const subject = isPlain
     ? `Writes stopped${hasSeveral || isOpen || mayLackOne ? '' : ' once,'}`

@@ -110,7 +110,7 @@ export class OutageWriter {
       this.#followOutage(row, this.#hasOutage(row.after));
       this.#followPhase(row.after, noted);
       const open = isOpen(outages) ? outages.at(-1) : undefined;
-      if (open !== undefined && isLowerBoundAt(row.after, Infinity)) open.isLowerBound = true;
+      if (open !== undefined && this.#isOpenLowerBound(row.after)) open.isLowerBound = true;
     }
     // A stay is the proof that a repaired leader has kept its office.
     const stay = this.#repair.see(row);
@@ -293,6 +293,11 @@ export class OutageWriter {
     if (hasSetback(view)) outage.setback ??= noted;
     // The state counts after all actions of one moment.
     else if (outage.setback?.atUs === noted.atUs) outage.setback = undefined;
+  }
+
+  /** Until a leader commits, the view counts an earlier outage as open. For another program, the election has ended that one. */
+  #isOpenLowerBound(view: View): boolean {
+    return this.#origin === 'program' ? view.leadership.isLowerBound === true : isLowerBoundAt(view, Infinity);
   }
 
   /**

@@ -42,6 +42,9 @@ export function tellStops(
   isUnseen = (_stop: Stop): boolean => false,
 ): string[] {
   const { toUs } = excerpt;
+  // A node that is killed prints nothing, so a trace can tell of its stop later.
+  const { isTrace } = excerpt.after;
+  const doubts = isTrace ? { isLowerBound: isTrace } : {};
   const byNode = new Map<string, Stop[]>();
   for (const stop of stops) {
     const key = `${stop.node} ${stop.state}`;
@@ -52,7 +55,7 @@ export function tellStops(
   for (const same of byNode.values()) {
     const [first] = same;
     if (first === undefined) continue;
-    const rest = `${first.state} ${same.some(isUnseen) ? FOR_UNKNOWN_TIME : tellStretches(same, toUs)}`;
+    const rest = `${first.state} ${same.some(isUnseen) ? FOR_UNKNOWN_TIME : tellStretches(same, toUs, doubts)}`;
     alike.set(rest, [...(alike.get(rest) ?? []), same]);
   }
   const stopped = [...alike].map(([rest, lists]) => {
@@ -62,7 +65,7 @@ export function tellStops(
   });
   const longestUs = stops.reduce((most, one) => Math.max(most, lengthOf(one, toUs)), 0);
   if (stopped.length <= MAX_NAMED) return stopped;
-  const length = stops.some(isUnseen) ? '' : `, for ${durationOf(longestUs)} at most`;
+  const length = isTrace === true || stops.some(isUnseen) ? '' : `, for ${durationOf(longestUs)} at most`;
   return [`${countNodes(stops)} ${verb} ${timesOf(stops.length)}${length}.`];
 }
 

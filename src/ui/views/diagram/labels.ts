@@ -3,6 +3,7 @@ import { LABEL_LINE_PX } from './lanes.ts';
 import { kindOfMark, type Mark, marksIn, nameLabel, nameMark, nameMarks } from './marks.ts';
 import { type Pen, widthOf } from './pen.ts';
 import { durationOf, startOf } from '../../../core/base/text.ts';
+import { markDoubts } from '../../../core/timeline/describe/words.ts';
 import { findMoveNumber } from '../../../core/timeline/view/move-columns.ts';
 import { findOutageEndUs } from '../../../core/timeline/view/view.ts';
 
@@ -163,7 +164,7 @@ function withOutage({ context, palette, tables, x }: Pen, label: Label, room: Ro
   // Replies in flight can commit the no-op after the quorum was lost.
   const endUs = findOutageEndUs(tables.whole.view, change.committedUs);
   if (endUs === Infinity || findMoveNumber(tables.whole.outline, endUs) !== undefined) return label;
-  const lasted = durationOf(endUs - change.lostUs);
+  const lasted = markDoubts(durationOf(endUs - change.lostUs), { isLowerBound: change.isLowerBound });
   const isLeft = label.fromX <= x(label.subject.atUs);
   // After the name of a write, a bare time would read as the latency of that write.
   for (const outage of [`· ${lasted} without writes`, ...(label.remark === '' ? [`· ${lasted}`] : [])]) {
