@@ -14,6 +14,7 @@ export function* writeRaftTrace(excerpt: Excerpt, pieces: RowPieces): Generator<
   const chosen = excerpt.nodes.filter((node) => isActorExported(filter, node));
   const nodes = new Map(chosen.map((node) => [node, new PrintedNode(node, excerpt)]));
   const copies = findCopies(excerpt);
+  const sends = new Map<string, number>();
   const lineOf = (atUs: number, node: NodeId, changes: object): string =>
     Object.keys(changes).length === 0 ? '' : `${JSON.stringify({ time: atUs / 1_000, node, ...changes })}\n`;
   if (firstIndex > 0) {
@@ -27,10 +28,10 @@ export function* writeRaftTrace(excerpt: Excerpt, pieces: RowPieces): Generator<
       if (actor === 'cluster') for (const [id, node] of nodes) piece += lineOf(atUs, id, node.stop(row));
       const node = nodes.get(actor);
       if (node === undefined) continue;
-      piece += lineOf(atUs, actor, { ...node.change(row), ...messageOf(event, nodes, row.isExported) });
+      piece += lineOf(atUs, actor, { ...node.change(row), ...messageOf(event, nodes, row.isExported, sends) });
       if (event.type !== 'message-sent') continue;
       for (const messageId of copies.get(row.index) ?? []) {
-        piece += lineOf(atUs, actor, messageOf({ ...event, messageId }, nodes, row.isExported) ?? {});
+        piece += lineOf(atUs, actor, messageOf({ ...event, messageId }, nodes, row.isExported, sends) ?? {});
       }
     }
     yield piece;
@@ -156,11 +157,24 @@ function entryOf(entry: Entry): object {
   return { term: entry.term, command: operation === undefined ? entry.command : describeOperation(operation) };
 }
 
-function messageOf(event: EventBody, nodes: ReadonlyMap<NodeId, unknown>, isExported: boolean): object | undefined {
+/** `sends` counts the uses of each id. A trace needs unique ones, but the repeated pre-votes of an etcd for one term share theirs. */
+function messageOf(
+  event: EventBody,
+  nodes: ReadonlyMap<NodeId, unknown>,
+  isExported: boolean,
+  sends: Map<string, number>,
+): object | undefined {
   if (!isExported) return undefined;
-  if (event.type === 'message-received') return nodes.has(event.from) ? { receive: event.messageId } : undefined;
+  if (event.type === 'message-received')
+    return nodes.has(event.from) ? { receive: numberId(event.messageId, sends) } : undefined;
   if (event.type !== 'message-sent' || !nodes.has(event.to)) return undefined;
-  return { send: { id: event.messageId, to: event.to, ...argumentsOf(event.message) } };
+  sends.set(event.messageId, (sends.get(event.messageId) ?? 0) + 1);
+  return { send: { id: numberId(event.messageId, sends), to: event.to, ...argumentsOf(event.message) } };
+}
+
+function numberId(messageId: string, sends: ReadonlyMap<string, number>): string {
+  const count = sends.get(messageId) ?? 1;
+  return count === 1 ? messageId : `${messageId} #${count}`;
 }
 
 /** The arguments and results of Figure 2. */
