@@ -165,8 +165,7 @@ function messageOf(
   sends: Map<string, number>,
 ): object | undefined {
   if (!isExported) return undefined;
-  if (event.type === 'message-received')
-    return nodes.has(event.from) ? { receive: numberId(event.messageId, sends) } : undefined;
+  if (event.type === 'message-received' && nodes.has(event.from)) return { receive: numberId(event.messageId, sends) };
   if (event.type !== 'message-sent' || !nodes.has(event.to)) return undefined;
   sends.set(event.messageId, (sends.get(event.messageId) ?? 0) + 1);
   return { send: { id: numberId(event.messageId, sends), to: event.to, ...argumentsOf(event.message) } };
