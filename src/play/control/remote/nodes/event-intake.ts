@@ -83,7 +83,13 @@ export class EventIntake {
     for (const timed of events) {
       const { atUs, actor, event: reported } = timed;
       const event =
-        reported.type === 'action' ? this.#known.toEvent(reported.action, connection, reported.command) : reported;
+        reported.type === 'action'
+          ? this.#known.toEvent(
+              reported.action,
+              connection,
+              reported.command ?? this.#cuts.findCommandOf(reported.action),
+            )
+          : reported;
       const isRelayed = actor !== node && actor !== 'cluster';
       if (isRelayed && !this.#otherTabs.includes(actor)) continue;
       if (this.#isOvertaken(actor, event, node, toOwnTime(atUs))) continue;

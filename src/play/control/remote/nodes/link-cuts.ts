@@ -90,6 +90,17 @@ export class LinkCuts {
     this.settle(command);
   }
 
+  /**
+   * The command that has asked for the new cuts in a report without a tag. Any page can send them to a node that it reaches late, and
+   * sends no tag then, because a page that first saw the command now would take it for the newest.
+   */
+  findCommandOf(action: Action): CommandTag | undefined {
+    if (action.type !== 'cut') return undefined;
+    const added = action.links.filter(({ from, to }) => this.#known.world?.cuts.has(linkKey(from, to)) === false);
+    const [asker, ...others] = new Set(added.map((link) => this.#findAsker(link)));
+    return others.length === 0 ? asker : undefined;
+  }
+
   /** Takes a cut or a heal that a node has reported. If the timeline lacks that heal, this records the links that were shown as cut. */
   noteReported(action: CutOrHeal, command?: CommandTag): void {
     for (const link of action.links ?? []) {
@@ -182,7 +193,8 @@ export class LinkCuts {
     for (const link of asked.cuts) {
       const isNew = !isShown(link) || this.#get(link).wish?.type === 'heal';
       if (isNew) cuts.push(link);
-      if (isNew || this.#isSilent(link.from)) this.#set(link, { wish: { type: 'cut', askedUs }, isOutdated: false });
+      if (isNew || this.#isSilent(link.from))
+        this.#set(link, { wish: { type: 'cut', askedUs, command }, isOutdated: false });
     }
     for (const link of asked.heals) {
       const { wish } = this.#get(link);
@@ -197,7 +209,7 @@ export class LinkCuts {
     return { cuts, heals };
   }
 
-  /** Records the part of the silent nodes in the timeline. `command` is the one that asked for it. */
+  /** Records the part of the silent nodes in the timeline. `command` is the one that asked for the heals. */
   settle(command?: CommandTag): void {
     const shown = this.#known.world?.cuts ?? new Set();
     const cut = this.#list().filter(
@@ -212,7 +224,10 @@ export class LinkCuts {
       (link) => this.#get(link).wish?.type === 'heal' || this.#endings.get(linkKey(link.from, link.to)) === 'heal',
     );
     for (const link of open) this.#set(link, { heldUs: undefined });
-    if (cut.length > 0) this.#known.record({ type: 'cut', links: cut }, undefined, command);
+    for (const asker of new Set(cut.map((link) => this.#findAsker(link)))) {
+      const links = cut.filter((link) => this.#findAsker(link) === asker);
+      this.#known.record({ type: 'cut', links }, undefined, asker);
+    }
     if (healed.length > 0) this.#known.record({ type: 'heal', links: healed }, undefined, command);
     this.#recordOpenLinks(open.filter((link) => !healed.includes(link)));
     this.#updateEndings();
@@ -237,6 +252,11 @@ export class LinkCuts {
     for (const { from, to } of linksOfKeys([...shown])) {
       if (this.#hasEnded(from)) this.#endings.set(linkKey(from, to), 'restart');
     }
+  }
+
+  #findAsker(link: DirectedLink): CommandTag | undefined {
+    const { wish } = this.#get(link);
+    return wish?.type === 'cut' ? wish.command : undefined;
   }
 
   /** A node holds the cuts of its last report, or any if the page has never heard it. */

@@ -1,6 +1,9 @@
+import type { CommandTag } from '../../../../core/timeline/events/command-tag.ts';
+
 /** The last change of a link that a person has asked for, until the link's sender reports it. */
 export type Wish =
-  | { readonly type: 'cut'; readonly askedUs: number }
+  /** A cut that the page only restores has no `command`. */
+  | { readonly type: 'cut'; readonly askedUs: number; readonly command?: CommandTag }
   /** Only the page on which a person has healed sends the heal. `none`: the node has returned, and has not got it. */
   | { readonly type: 'heal'; readonly askedUs: number; readonly page: 'this' | 'other' | 'none' };
 

@@ -62,6 +62,29 @@ it('every page learns the moved nodes of a gesture, although no action names the
   expect(onSend.mock.calls.filter(([, action]) => 'moved' in action)).toEqual([]);
 });
 
+it.each([
+  ['soon', 0],
+  ['after the command has stopped waiting', 2_000],
+  ['after they have given it up', 2 * NOTICE_MS],
+])('each cut has the tag of its command, if the pages reach a started node only %s', async (_, awayMs) => {
+  const [a, b] = [await open('a'), await open('b')];
+  await supervise('kill', 'n3');
+  room.away.add('n3');
+  await supervise('revive', 'n3');
+  expect([a, b].map(({ nodes }) => nodes.world?.machines['n3']?.status)).toEqual(['up', 'up']);
+  const done = a.act(isolate('n3'), 'late');
+  await pass(100 + awayMs);
+  room.away.delete('n3');
+  await Promise.all([done, pass(2 * NOTICE_MS)]);
+  expect(room.listCuts()).toHaveLength(4);
+  for (const { events } of [a, b]) {
+    const tags = events.flatMap(({ event }) =>
+      event.type === 'action' && event.action.type === 'cut' ? [event.command?.id] : [],
+    );
+    expect(tags).toEqual(['late', 'late', 'late']);
+  }
+});
+
 it('a page that slept through a heal does not cut the links of a tab again', async () => {
   const [phone, sleeper] = [await open('phone'), await open('a')];
   await act(phone, isolate(TAB));
