@@ -136,7 +136,7 @@ export class RemoteNodes {
 
   /** Returns the time of the timeline before which the page expects no more events. */
   findCompleteUs(): number {
-    return this.#intake.progress.findCompleteUs();
+    return Math.min(this.#intake.progress.findCompleteUs(), this.#liveness.findAwaitedReturnUs());
   }
 
   measurePictureAgeUs(shown: World | undefined): number | undefined {

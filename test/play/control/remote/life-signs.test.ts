@@ -1,8 +1,9 @@
-import { expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import type { TimelineEvent } from '../../../../src/core/timeline/events/event.ts';
 import { RemoteNodes } from '../../../../src/play/control/remote/remote-nodes.ts';
 import { defaultRun } from '../../../../src/core/driver/real-node-config.ts';
 
-function watchNodes(nowUs: () => number, hasParent: boolean): RemoteNodes {
+function watchNodes(nowUs: () => number, hasParent: boolean, events: TimelineEvent[] = []): RemoteNodes {
   const nodes = new RemoteNodes({
     address: 'ws://127.0.0.1:1',
     token: 'secret',
@@ -10,7 +11,7 @@ function watchNodes(nowUs: () => number, hasParent: boolean): RemoteNodes {
     hasParent: () => hasParent,
     openSocket: () => expect.fail('No node has an address.'),
     nowUs,
-    onEvents: () => undefined,
+    onEvents: (_, more) => void events.push(...more),
     onReply: () => undefined,
     onNodesChanged: () => undefined,
     onProblem: (message) => expect.fail(message),
@@ -54,4 +55,53 @@ it('a node that its parent has started is back once others hear it, also before 
   nowUs = 4_000_000;
   hearUntil(nodes, nowUs);
   expect(nodes.world?.machines['n1']?.status).toBe('up');
+});
+
+describe('a node that acts before the page reaches it', () => {
+  /** n2 hears the first process of n1, which is then killed. Its parent starts the second one at 1 s. */
+  function restart() {
+    vi.useFakeTimers({ now: 0 });
+    onTestFinished(() => void vi.useRealTimers());
+    const nowUs = (): number => Date.now() * 1_000;
+    const events: TimelineEvent[] = [];
+    const nodes = watchNodes(nowUs, true, events);
+    const hear = (messageId: string): void =>
+      nodes.addMemberEvents('n2', [
+        {
+          atUs: nowUs(),
+          actor: 'n2',
+          event: { type: 'message-received', messageId, from: 'n1', messageType: 'request-vote-reply' },
+        },
+      ]);
+    const listReturnsUs = (): readonly number[] =>
+      events.flatMap(({ atUs, event }) => (event.type === 'action' && event.action.type === 'revive' ? atUs : []));
+    hear('n1.100.7');
+    nodes.updateProcesses([{ node: 'n1', status: 'down' }]);
+    vi.advanceTimersByTime(1_000);
+    nodes.updateProcesses([{ node: 'n1', status: 'up' }]);
+    vi.advanceTimersByTime(500);
+    return { nodes, hear, listReturnsUs };
+  }
+
+  it('returns before its first message, and the view waits for that', () => {
+    const { nodes, hear, listReturnsUs } = restart();
+    hear('n1.200.1');
+    vi.advanceTimersByTime(50);
+    hear('n1.200.2');
+    nodes.updateProcesses([{ node: 'n1', status: 'up', sinceUs: 1_550_000 }]);
+    expect(nodes.findCompleteUs()).toBe(1_499_999);
+    vi.advanceTimersByTime(2_000);
+    expect(listReturnsUs()).toEqual([1_499_999]);
+    expect(nodes.findCompleteUs()).toBe(Infinity);
+  });
+
+  it('does not return with a late message of its former process', () => {
+    const { nodes, hear, listReturnsUs } = restart();
+    hear('n1.100.8');
+    expect(nodes.findCompleteUs()).toBe(Infinity);
+    vi.advanceTimersByTime(500);
+    nodes.updateProcesses([{ node: 'n1', status: 'up', sinceUs: 2_000_000 }]);
+    vi.advanceTimersByTime(2_000);
+    expect(listReturnsUs()).toEqual([2_000_000]);
+  });
 });

@@ -8,16 +8,30 @@ const MAX_GAP_US = 1_800_000;
 /** Finds nodes that a page knows as stopped, but that run again where it cannot reach them: other nodes keep hearing from them. */
 export class LifeSigns {
   readonly #heard = new Map<NodeId, { readonly firstUs: number; readonly lastUs: number }>();
+  readonly #lastIds = new Map<NodeId, string>();
 
-  /** Notes a message from such a node. Returns true once the messages prove that it runs. */
+  /** Notes a message from a node that is known to run. */
+  noteRunning(node: NodeId, messageId: string): void {
+    this.#heard.delete(node);
+    this.#lastIds.set(node, messageId);
+  }
+
+  /** Returns true if the message comes from a later process than the last one that was known to run. */
+  isFromNewProcess(node: NodeId, messageId: string): boolean {
+    const start = findStart(messageId);
+    return start !== undefined && start !== findStart(this.#lastIds.get(node) ?? '');
+  }
+
+  /** Notes a message from a stopped node. Returns true once the messages prove that it runs. */
   add(node: NodeId, atUs: number): boolean {
     const known = this.#heard.get(node);
     const firstUs = known !== undefined && atUs - known.lastUs <= MAX_GAP_US ? known.firstUs : atUs;
     this.#heard.set(node, { firstUs, lastUs: atUs });
     return atUs - firstUs >= PROOF_US;
   }
+}
 
-  forget(node: NodeId): void {
-    this.#heard.delete(node);
-  }
+/** The id of a message names the start of its sender: see `NodeEnvelope`. Undefined for a message of etcd. */
+function findStart(messageId: string): string | undefined {
+  return /\.(\d+)\.\d+$/.exec(messageId)?.[1];
 }

@@ -6,6 +6,7 @@ import type { KnownWorld } from './known-world.ts';
 import type { CutSender } from './cut-sender.ts';
 import type { NodeConnections } from './node-connections.ts';
 import type { PageContact } from './page-contact.ts';
+import { MAX_STREAM_WAIT_US } from './stream-progress.ts';
 import type { RemoteNodesOptions } from './options.ts';
 import type { CommandTag } from '../../../../core/timeline/events/command-tag.ts';
 
@@ -19,7 +20,7 @@ const MAX_STREAM_LAG_US = 10_000_000;
 const MAX_KNOWN_CHANGES = 32;
 
 interface ProcessStart {
-  /** Undefined until the process listens. */
+  /** Undefined until the process listens, or a peer hears it. */
   readonly atUs: number | undefined;
   readonly command: CommandTag | undefined;
 }
@@ -123,7 +124,21 @@ export class NodeLiveness {
     const atUs = isUnreachable ? undefined : this.#findChangeUs(node, sinceUs, true);
     // The page does not know the clock of a node that it has never reached.
     const heardUs = isUnreachable || sinceUs === undefined ? undefined : this.#known.nowUs();
-    const start = { atUs: atUs ?? this.#starts.get(node)?.atUs ?? heardUs, command };
+    const knownUs = this.#starts.get(node)?.atUs;
+    this.#setStart(node, {
+      atUs: atUs === undefined ? (knownUs ?? heardUs) : Math.min(atUs, knownUs ?? atUs),
+      command,
+    });
+  }
+
+  /** A busy parent reads the news that its process listens only after that process has voted. A return must precede all its effects. */
+  #noteFirstMessage(node: NodeId, receivedUs: number): void {
+    const start = this.#starts.get(node);
+    const atUs = Math.max(receivedUs - 1, this.#statusSinceUs.get(node) ?? 0);
+    if (start !== undefined && atUs < (start.atUs ?? Infinity)) this.#setStart(node, { ...start, atUs });
+  }
+
+  #setStart(node: NodeId, start: ProcessStart): void {
     this.#starts.set(node, start);
     if (start.atUs === undefined) return;
     // From then on it can lead, so it must not count as down, even if the page has not reached it.
@@ -134,7 +149,7 @@ export class NodeLiveness {
         this.recordReturn(node);
         this.#awaitConnection(node);
       },
-      Math.ceil(waitUs / 1_000) + 1,
+      Math.max(0, Math.ceil(waitUs / 1_000)) + 1,
     );
   }
 
@@ -157,10 +172,20 @@ export class NodeLiveness {
     this.#lastEventUs.set(node, atUs);
   }
 
-  noteLifeSign(node: NodeId, atUs: number): void {
+  /** The time of the first return that is still to be recorded, or Infinity. The view waits there, as it does for a slow stream. */
+  findAwaitedReturnUs(): number {
+    const oldestUs = this.#known.nowUs() - MAX_STREAM_WAIT_US;
+    const startsUs = Array.from(this.#starts.values(), ({ atUs = Infinity }) => atUs);
+    return Math.min(...startsUs.filter((atUs) => atUs > oldestUs));
+  }
+
+  noteLifeSign(node: NodeId, messageId: string, atUs: number): void {
     this.#advice?.noteLifeSign(node, atUs);
     const machine = this.#known.world?.machines[node];
-    if (machine?.status !== 'down' || machine.failure !== undefined) return this.#lifeSigns.forget(node);
+    if (machine?.status !== 'down' || machine.failure !== undefined) {
+      return this.#lifeSigns.noteRunning(node, messageId);
+    }
+    if (this.#lifeSigns.isFromNewProcess(node, messageId)) this.#noteFirstMessage(node, atUs);
     // A page that wakes can hear of a node's end before it has read the events from before that.
     const isRefuted =
       this.#processes.get(node) === 'down' &&

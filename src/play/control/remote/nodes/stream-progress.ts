@@ -2,7 +2,7 @@ import type { NodeId } from '../../../../core/raft/types.ts';
 import { MAX_DOUBT_US } from '../../clock-status.ts';
 
 /** The page waits for a stream until it is this far behind. */
-const MAX_STREAM_WAIT_US = 1_000_000;
+export const MAX_STREAM_WAIT_US = 1_000_000;
 /** The page can be this much further behind on all streams. */
 const MAX_PAGE_LAG_US = 4_000_000;
 /** The last part of that wait starts when the page notices it, so that a page that was blocked reads its sockets first. */
