@@ -44,6 +44,7 @@ describe('A peer that cannot be reached', () => {
 
   it.each<[string, readonly Line[]]>([
     ['only before the failure', [rejects(1), fails(2), fails(4)]],
+    ['only at the moment of the failure', [fails(2), refusesVote(2), fails(4)]],
     ['only long before the log ends', [fails(2), rejects(3), fails(200), fails(400)]],
     ['from another machine', [fails(2), rejects(3, '192.0.2.9'), fails(4)]],
     [

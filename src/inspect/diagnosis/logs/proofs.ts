@@ -20,6 +20,9 @@ export function unreachablePeers(server: LoggedServer): readonly Member[] {
   return server.brokenLinks().flatMap(({ peer }) => peer ?? []);
 }
 
+/** The last messages of a peer can be logged just after its end, above all by a busy server. */
+const LAST_MESSAGES_MS = 1_000;
+
 /**
  * Returns the line that shows a peer calling in after `failure`, and shortly before the log ends. A connection tells only its host, so
  * it counts only if no other known member is on that host.
@@ -35,7 +38,11 @@ export function findCall(server: LoggedServer, peer: Member | undefined, failure
   const isOwnHost =
     host !== undefined && !isLoopback(host) && known.every((other) => other === peer || hostOfMember(other) !== host);
   return [isOwnHost ? server.callingHosts.get(host) : undefined, server.voteRequests.get(peer)].find(
-    (call) => call !== undefined && call.order > failure.order && server.isRecent(call),
+    (call) =>
+      call !== undefined &&
+      call.order > failure.order &&
+      !(call.ms - failure.ms < LAST_MESSAGES_MS) &&
+      server.isRecent(call),
   );
 }
 
