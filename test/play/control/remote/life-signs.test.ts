@@ -76,7 +76,7 @@ describe('a node that acts before the page reaches it', () => {
     const listReturnsUs = (): readonly number[] =>
       events.flatMap(({ atUs, event }) => (event.type === 'action' && event.action.type === 'revive' ? atUs : []));
     hear('n1.100.7');
-    nodes.updateProcesses([{ node: 'n1', status: 'down' }]);
+    nodes.updateProcesses([{ node: 'n1', status: 'down', sinceUs: 0 }]);
     vi.advanceTimersByTime(1_000);
     nodes.updateProcesses([{ node: 'n1', status: 'up' }]);
     vi.advanceTimersByTime(500);
@@ -95,9 +95,25 @@ describe('a node that acts before the page reaches it', () => {
     expect(nodes.findCompleteUs()).toBe(Infinity);
   });
 
-  it('does not return with a late message of its former process', () => {
+  it.each(['down', 'paused'] as const)('returns although it is %s again before the page reaches it', (status) => {
     const { nodes, hear, listReturnsUs } = restart();
-    hear('n1.100.8');
+    hear('n1.200.1');
+    vi.advanceTimersByTime(100);
+    nodes.updateProcesses([{ node: 'n1', status, sinceUs: 1_600_000 }]);
+    vi.advanceTimersByTime(2_000);
+    expect([listReturnsUs(), nodes.world?.machines['n1']?.status]).toEqual([[1_499_999], status]);
+  });
+
+  it('does not return and end again if a slower stream repeats its last end', () => {
+    const { nodes, hear, listReturnsUs } = restart();
+    hear('n1.200.1');
+    nodes.updateProcesses([{ node: 'n1', status: 'down', sinceUs: 0 }]);
+    expect(listReturnsUs()).toEqual([]);
+  });
+
+  it.each(['n1.100.8', 'n1.50.8'])('does not return with the late message %s of a former process', (messageId) => {
+    const { nodes, hear, listReturnsUs } = restart();
+    hear(messageId);
     expect(nodes.findCompleteUs()).toBe(Infinity);
     vi.advanceTimersByTime(500);
     nodes.updateProcesses([{ node: 'n1', status: 'up', sinceUs: 2_000_000 }]);

@@ -99,8 +99,9 @@ export class EventIntake {
       if (isRelayed && converted.length === 0 && this.#otherTabs.addActiveTab(actor, node)) this.progress.forget(actor);
       if (isRelayed && actor === this.#workerNode) this.#workerNode = undefined;
       const excessUs = Math.max(0, atUs - aheadUs - arrivedUs);
-      if (event.type === 'message-received')
+      if (event.type === 'message-received') {
         this.#liveness.noteLifeSign(event.from, event.messageId, toPageTime(atUs - excessUs));
+      }
       if (event.type === 'configuration-changed') this.#otherTabs.updateConfiguration(actor, event.configuration);
       if (event.type === 'state-report') this.#otherTabs.updateConfiguration(actor, event.report.configuration);
       const placed = mapTimes({ ...timed, event }, (momentUs) => toPageTime(momentUs - excessUs));

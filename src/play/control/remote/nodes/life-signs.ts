@@ -16,10 +16,9 @@ export class LifeSigns {
     this.#lastIds.set(node, messageId);
   }
 
-  /** Returns true if the message comes from a later process than the last one that was known to run. */
+  /** Returns true if the message comes from a later process than the last one that the page has heard running, if any. */
   isFromNewProcess(node: NodeId, messageId: string): boolean {
-    const start = findStart(messageId);
-    return start !== undefined && start !== findStart(this.#lastIds.get(node) ?? '');
+    return findStartMs(messageId) > findStartMs(this.#lastIds.get(node) ?? '');
   }
 
   /** Notes a message from a stopped node. Returns true once the messages prove that it runs. */
@@ -31,7 +30,7 @@ export class LifeSigns {
   }
 }
 
-/** The id of a message names the start of its sender: see `NodeEnvelope`. Undefined for a message of etcd. */
-function findStart(messageId: string): string | undefined {
-  return /\.(\d+)\.\d+$/.exec(messageId)?.[1];
+/** The id of a message names the start of its sender: see `NodeEnvelope`. 0 for a message of etcd. */
+function findStartMs(messageId: string): number {
+  return Number(/\.(\d+)\.\d+$/.exec(messageId)?.[1] ?? 0);
 }

@@ -91,8 +91,8 @@ export class LinkCuts {
   }
 
   /**
-   * The command that has asked for the new cuts in a report without a tag. Any page can send them to a node that it reaches late, and
-   * sends no tag then, because a page that first saw the command now would take it for the newest.
+   * The command that has asked for all new cuts in a report without a tag, if one has. Any page can send cuts to a node that it reaches
+   * late. It sends no tag then, because a page that first saw the command now would take it for the newest.
    */
   findCommandOf(action: Action): CommandTag | undefined {
     if (action.type !== 'cut') return undefined;
@@ -193,8 +193,9 @@ export class LinkCuts {
     for (const link of asked.cuts) {
       const isNew = !isShown(link) || this.#get(link).wish?.type === 'heal';
       if (isNew) cuts.push(link);
-      if (isNew || this.#isSilent(link.from))
+      if (isNew || this.#isSilent(link.from)) {
         this.#set(link, { wish: { type: 'cut', askedUs, command }, isOutdated: false });
+      }
     }
     for (const link of asked.heals) {
       const { wish } = this.#get(link);

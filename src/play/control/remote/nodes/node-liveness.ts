@@ -84,7 +84,10 @@ export class NodeLiveness {
   updateProcesses(processes: Frame<'processes'>['processes']): void {
     this.#contact.noteAnswer();
     for (const { node, status, sinceUs, command } of processes) {
+      const isRepeated = sinceUs === this.#changesUs.get(node)?.[0];
       if (sinceUs !== undefined && !this.#admitChange(node, sinceUs)) continue;
+      // A process can stop again before the page has reached it.
+      if (status !== 'up' && !isRepeated && this.#starts.get(node)?.atUs !== undefined) this.recordReturn(node);
       const known = this.#known.world?.machines[node]?.status;
       if (this.#processes.get(node) !== status) this.#statusSinceUs.set(node, this.#known.nowUs());
       this.#processes.set(node, status);
@@ -131,7 +134,10 @@ export class NodeLiveness {
     });
   }
 
-  /** A busy parent reads the news that its process listens only after that process has voted. A return must precede all its effects. */
+  /**
+   * A busy parent can read that its process listens only after that process has voted, so the first message dates the return too.
+   * The date is not before the page heard of the start, because the end of the former process can be recorded that late.
+   */
   #noteFirstMessage(node: NodeId, receivedUs: number): void {
     const start = this.#starts.get(node);
     const atUs = Math.max(receivedUs - 1, this.#statusSinceUs.get(node) ?? 0);
@@ -166,6 +172,8 @@ export class NodeLiveness {
     const { atUs = attachedUs, command } = this.#starts.get(node) ?? {};
     this.#known.record({ type: 'revive', node }, atUs, command);
     this.#starts.delete(node);
+    // Its next stop must not be dated before that.
+    if (atUs !== undefined) this.noteEvent(node, atUs);
   }
 
   noteEvent(node: NodeId, atUs: number): void {
