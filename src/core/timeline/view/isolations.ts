@@ -1,7 +1,7 @@
 import type { NodeId } from '../../raft/types.ts';
 import { type Action, type DirectedLink, movedBy } from '../../run/action.ts';
 import { isAlone, linkKey, linksBetween, sideOf } from '../../run/links.ts';
-import { changeWorld, type World } from '../../run/world.ts';
+import { changeWorld, isSameData, type World } from '../../run/world.ts';
 import type { ActionEvent } from '../events/event.ts';
 
 /**
@@ -26,6 +26,7 @@ export interface IsolationHistory extends Isolations {
 
 interface Step {
   readonly commandId: string;
+  readonly action: Action;
   readonly worldCuts: ReadonlySet<string>;
   readonly isolations: Isolations;
 }
@@ -50,9 +51,12 @@ export function followIsolations(
   const { command } = event;
   const isChanged = before.cuts !== after.cuts;
   if (!isChanged && event.action.type !== 'start-node') return known;
-  const isLaterPart = known?.steps.some(({ commandId }) => commandId === command?.id) === true;
+  const begun = known?.steps.find(({ commandId }) => commandId === command?.id);
+  const isLaterPart = begun !== undefined;
   // A gesture is judged by the world before it, which only its first part sees.
   if (isLaterPart && command?.moved !== undefined) return known;
+  // A late part must not undo a newer command.
+  if (isLaterPart && begun !== known?.steps.at(-1) && isSameData(begun.action, command?.action)) return known;
   const isolations = known?.nodes.length ? { nodes: known.nodes, cuts: known.cuts } : { nodes: [], cuts: before.cuts };
   const next = changeIsolations(isolations, event, before);
   if (known === undefined) return next.nodes.length === 0 ? undefined : { ...next, steps: [] };
@@ -60,7 +64,7 @@ export function followIsolations(
   if (command === undefined || !isChanged) return { ...known, ...next };
   if (command.isUndo !== true) {
     if (isLaterPart) return { ...next, steps };
-    const step = { commandId: command.id, worldCuts: before.cuts, isolations };
+    const step = { commandId: command.id, action: command.action, worldCuts: before.cuts, isolations };
     return { ...next, steps: [...steps, step].slice(-MAX_STEPS) };
   }
   if (command.id === known.undoId) return known;

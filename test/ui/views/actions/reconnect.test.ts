@@ -398,6 +398,19 @@ it('the part of a real node that falls silent during an Isolate belongs to it, a
   expect(linksOf(reconnect(view, 'n1', real).world).cuts).toEqual([]);
 });
 
+it('a late part of an Isolate does not bring it back after a later command has ended it', () => {
+  const command = { id: 'isolate', action: isolate('n1') };
+  const part = (from: string, ...others: string[]) =>
+    ({ action: { type: 'cut', links: others.map((to) => ({ from, to })) }, command }) as const;
+  const cutOffInPart = [part('n1', 'n2', 'n3'), part('n2', 'n1')].reduce(record, start(3));
+  const healed = real(cutOffInPart, { type: 'heal', links: linksBetween('n1', ['n2']) });
+  expect([cutOffInPart, healed, record(healed, part('n3', 'n1'))].map(({ isolations }) => isolations?.nodes)).toEqual([
+    ['n1'],
+    [],
+    [],
+  ]);
+});
+
 it('a node that reports an unknown cut together with its part of an isolation adds only that cut', () => {
   const links = ['n1', 'n2'].map((to) => ({ from: 'n3', to }));
   const view = record(real(start(5), isolate('n1')), { action: { type: 'cut', links }, isInitial: true });
