@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { readTrace } from '../../src/core/check/traces/read-content.ts';
 import { describe } from '../../src/core/timeline/describe/describe.ts';
 import { excerptOf } from '../../src/core/timeline/export/excerpt.ts';
+import { headerOf } from '../../src/core/timeline/export/ndjson.ts';
 import { Timeline } from '../../src/core/timeline/timeline.ts';
 import { memoryFile } from '../../src/inspect/model/evidence.ts';
 import { explain } from '../../src/inspect/report/explain.ts';
@@ -76,4 +77,20 @@ it('logs do not show when a leader stopped or whether a vote arrived, so the exp
   });
   const texts = trace.events.map((timed, at) => describe(timed, timeline.viewAfter(at - 1)).text);
   expect(texts).toContain('n2 gives n1 its vote in term 2; the file does not show that it arrives');
+});
+
+it('an export that begins later than its trace gives only lower bounds too, when it is opened again', async () => {
+  const { trace, timeline } = await showOnStage('leader-killed-3.5.30', 'n1', 'n2', 'n3');
+  const context = {
+    seed: 0,
+    untilUs: timeline.view.atUs,
+    provenance: { origin: trace.origin, invariants: trace.invariants },
+  };
+  const part = excerptOf(timeline, { fromUs: 2_100_000 }, context);
+  const read = readTrace([headerOf(part), ...part.events].map((line) => JSON.stringify(line)).join('\n'));
+  if (read === undefined || 'error' in read) throw new Error(read?.error);
+  const opened = new Timeline(read.trace.config);
+  opened.append(read.trace.events);
+  const { facts } = finish(createReport(excerptOf(opened, {}, context)));
+  expect(facts.find(({ subject }) => subject === 'Faults')?.text).toBe('n1 was down for at least 125 ms.');
 });

@@ -87,7 +87,7 @@ export function headerOf(excerpt: Excerpt): TimelineHeader {
  * and what each node knows. They leave out messages in flight, and the settings of links, disks and clocks.
  */
 function openingEvents(
-  { world, nodes, messages, hasHearing, absence }: View,
+  { world, nodes, messages, hasHearing, absence, isTrace }: View,
   config: RunConfig,
   atUs: number,
 ): readonly TimelineEvent[] {
@@ -97,6 +97,11 @@ function openingEvents(
   };
   const configured = new Set(nodeIds(config.nodes));
   for (const node of world.nodes) if (!configured.has(node)) act({ type: 'start-node', node });
+  // These starts mark the events as those of a trace.
+  for (const { id: actor, configuration } of isTrace === true ? Object.values(nodes) : []) {
+    const empty = { term: 0, votedFor: undefined, lastIndex: 0, lastTerm: 0, deadlineUs: 0 };
+    opening.push({ atUs, actor, event: { type: 'started', ...empty, configuration, isAssumed: true } });
+  }
   if (world.byHand === true) act({ type: 'set-by-hand', isOn: true });
   const reports = world.nodes.flatMap((actor): TimelineEvent[] => {
     const node = nodes[actor];

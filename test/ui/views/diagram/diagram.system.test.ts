@@ -240,6 +240,14 @@ describe('The summary', () => {
     );
   });
 
+  it('gives the time without writes of a trace as a lower bound', () => {
+    const events = playFaults().map((timed) =>
+      timed.event.type === 'started' ? { ...timed, event: { ...timed.event, isAssumed: true as const } } : timed,
+    );
+    const { labels } = draw(events, 2_500_000, { width: 2_000, isSummary: true });
+    expect(labels.map(({ text }) => text)).toContain('· at least 264 ms without writes');
+  });
+
   it.each([320, 390, 911])('has labels that stay apart and inside at a width of %i pixels', (width) => {
     const { labels, ticks } = draw(playFaults(), 2_500_000, { width, isSummary: true });
     expect(labels.map(({ text }) => text)).toContain('Kill n5');
