@@ -1,3 +1,4 @@
+import { START_LINES } from '../facts/history/leader-ends.ts';
 import { OWN_WRITER } from '../../core/check/traces/raft-trace-fields.ts';
 import { commonTimes, compareClocks } from '../facts/clocks.ts';
 import { baseOf, type LogEvent, type MemberDisk, storedMembers } from '../model/evidence.ts';
@@ -7,9 +8,6 @@ import { traceUnlogged } from './unlogged-members.ts';
 
 /** The ring has no room for more, and the ends of the logs are what differs. */
 const MAX_ENTRIES = 200;
-
-/** The lines of one start are at most this far apart. */
-const START_LINES = 4;
 
 const MICROSECOND_MS = 0.001;
 

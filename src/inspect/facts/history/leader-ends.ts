@@ -18,8 +18,8 @@ export interface LeaderEnd {
   readonly isOpen?: boolean;
 }
 
-/** The lines around the first one after a start. */
-const START_LINES = 4;
+/** The lines of one start are at most this far apart. */
+export const START_LINES = 4;
 /** A slow write is logged when it returns, so its line can follow the loss that it caused. */
 const LINES_AFTER = 8;
 /** An earlier delay does not explain a loss. */
