@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { nameInverse } from '../../../src/core/timeline/describe/name-action.ts';
 import type { Action, DirectedLink } from '../../../src/core/run/action.ts';
 import type { Timeline } from '../../../src/core/timeline/timeline.ts';
@@ -34,13 +34,17 @@ function timelineOf(cluster: RemoteCluster): Timeline {
 /** As in the page, each event is read once. The tab's node shares this thread, and the nodes drop it if that blocks for 4 s. */
 const episodesByPage = new Map<RemoteCluster, LiveEpisodes>();
 
-function listTitles(cluster: RemoteCluster): readonly string[] {
+function listEpisodes(cluster: RemoteCluster) {
   const { deviceNames } = readPresent(cluster).clock.real ?? {};
   const episodes = episodesByPage.get(cluster) ?? new LiveEpisodes(timelineOf(cluster), { origin: 'real' });
   episodesByPage.set(cluster, episodes);
   episodes.provenance = { origin: 'real', deviceNames };
   episodes.advance(() => true);
-  return episodes.list().map((episode) => episodes.tell(episode, false).title);
+  return episodes.list().map((episode) => ({
+    title: episodes.tell(episode, false).title,
+    cause: episode.cause,
+    commands: new Set(episode.actions.flatMap(({ command }) => command?.id ?? [])),
+  }));
 }
 
 async function type(line: string): Promise<string> {
@@ -50,16 +54,28 @@ async function type(line: string): Promise<string> {
   return runCommand(page, parsed.command);
 }
 
-/** A busy machine can add elections, so their episodes do not count. */
+/**
+ * A busy machine can add elections, so their episodes do not count. If one begins between two parts of the command, the later part
+ * belongs to its episode, and no title names the whole command.
+ */
 async function expectEpisode(work: () => Promise<unknown>, title: string): Promise<void> {
-  const starts = [page, watcher].map((one) => [one, listTitles(one).length] as const);
+  const starts = [page, watcher].map((one) => [one, listEpisodes(one).length] as const);
   await work();
   for (const [one, start] of starts) {
-    const listNew = (): readonly string[] =>
-      listTitles(one)
-        .slice(start)
+    const check = (): void => {
+      const added = listEpisodes(one).slice(start);
+      const all = added.map((episode) => `${episode.cause}: ${episode.title}`).join('; ');
+      const own = added.find(({ cause }) => cause === 'action');
+      const isParted = added.some(
+        ({ cause, commands }) => cause === 'election' && own?.commands.isDisjointFrom(commands) === false,
+      );
+      const titles = added
+        .map((episode) => episode.title)
         .filter((text) => text.includes(title) || !/elect|takes over|steps down|No leader/.test(text));
-    await expect.poll(listNew, { timeout: 20_000 }).toEqual([expect.stringContaining(title)]);
+      const others = added.filter(({ cause }) => cause !== 'election');
+      expect(isParted ? others : titles, all).toEqual([isParted ? own : expect.stringContaining(title)]);
+    };
+    await vi.waitFor(check, { timeout: 20_000 });
   }
 }
 
