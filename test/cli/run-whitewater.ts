@@ -65,9 +65,12 @@ export class RunningCommand {
 
   /** Waits for the first line of JSON with that type. */
   waitForFact(type: string): Promise<Readonly<Record<string, unknown>>> {
-    return eventually(`the command prints ${type}: ${this.note}`, () => {
+    return eventually(`the command prints ${type}`, () => {
       const lines = this.out.split('\n').slice(0, -1);
       return lines.map((line) => JSON.parse(line) as Record<string, unknown>).find((fact) => fact['type'] === type);
+    }).catch((error: unknown) => {
+      const state = this.child.exitCode === null ? 'has not exited' : `has exited with ${this.child.exitCode}`;
+      throw new Error(`The command has not printed ${type}, and ${state}: ${this.out}${this.note}`, { cause: error });
     });
   }
 
