@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { createServer, type Server } from 'node:net';
-import { LOCAL_PORT_OFFSET, NODE_PORT_OFFSET } from '../../src/adapter/hosted/node-ports.ts';
+import { LOCAL_PORT_OFFSET } from '../../src/adapter/hosted/node-ports.ts';
 import { arePortsFree } from '../../src/adapter/server/net/free-ports.ts';
 
 /** Below the ports of `findFreePorts`, so that a program under test takes no reserved port. */
@@ -12,15 +12,13 @@ const RESERVATIONS = '127.7.7.7';
 
 /**
  * Returns the first of `count` consecutive free ports, and reserves them until this process ends. Otherwise a test that runs at the same
- * time could take one of them while the node that uses it does not listen. It also reserves the local port of a host at `first`,
- * and the ports of its first three nodes.
+ * time could take one of them while the node that uses it does not listen. It also reserves the local port of a host at `first`.
  */
 export async function reservePorts(count: number): Promise<number> {
   for (;;) {
     const first = randomInt(FIRST_PORT, LAST_PORT - count - LOCAL_PORT_OFFSET);
     const localPort = first + LOCAL_PORT_OFFSET;
-    const nodePorts = [0, 1, 2].map((at) => first + NODE_PORT_OFFSET + at);
-    const ports = new Set([...Array.from({ length: count }, (_, at) => first + at), ...nodePorts, localPort]);
+    const ports = new Set([...Array.from({ length: count }, (_, at) => first + at), localPort]);
     const reserved = await Promise.all([...ports].map((port) => listen(port, RESERVATIONS)));
     for (const server of reserved) server?.unref();
     const isReserved = !reserved.includes(undefined);
