@@ -1,3 +1,4 @@
+import { assumedStart } from '../../timeline/events/assumed-start.ts';
 import { majorityOf } from '../../base/majority.ts';
 import { configurationOf, type Entry, type NodeId } from '../../raft/types.ts';
 import type { Action } from '../../run/action.ts';
@@ -80,8 +81,7 @@ export class TraceInterpreter {
     const ids = [...this.#named.ids.values()];
     const configuration = configurationOf(ids);
     for (const id of ids) {
-      const empty = { term: 0, votedFor: undefined, lastIndex: 0, lastTerm: 0 };
-      this.#emit(id, { type: 'started', ...empty, configuration, deadlineUs: 0, isAssumed: true });
+      this.#emit(id, assumedStart(configuration));
     }
     for (const line of this.#lines) {
       this.#nowUs = line.atUs;

@@ -1,3 +1,4 @@
+import { assumedStart } from '../events/assumed-start.ts';
 import { describeRecordedFailure, type RecordedFailure } from '../describe/recorded-failure.ts';
 import { type NodeStateReport, type TimelineEvent, withoutRecord } from '../events/event.ts';
 import type { RunConfig } from '../../run/run.ts';
@@ -97,10 +98,10 @@ function openingEvents(
   };
   const configured = new Set(nodeIds(config.nodes));
   for (const node of world.nodes) if (!configured.has(node)) act({ type: 'start-node', node });
-  // These starts mark the events as those of a trace.
-  for (const { id: actor, configuration } of isTrace === true ? Object.values(nodes) : []) {
-    const empty = { term: 0, votedFor: undefined, lastIndex: 0, lastTerm: 0, deadlineUs: 0 };
-    opening.push({ atUs, actor, event: { type: 'started', ...empty, configuration, isAssumed: true } });
+  if (isTrace === true) {
+    for (const node of Object.values(nodes)) {
+      opening.push({ atUs, actor: node.id, event: assumedStart(node.configuration) });
+    }
   }
   if (world.byHand === true) act({ type: 'set-by-hand', isOn: true });
   const reports = world.nodes.flatMap((actor): TimelineEvent[] => {
