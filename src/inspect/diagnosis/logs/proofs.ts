@@ -20,7 +20,7 @@ export function unreachablePeers(server: LoggedServer): readonly Member[] {
   return server.brokenLinks().flatMap(({ peer }) => peer ?? []);
 }
 
-/** The last messages of a peer can be logged just after its end, above all by a busy server. */
+/** The last messages of a peer can be logged just after its end, above all by a busy server. In a log without times, any later call counts. */
 const LAST_MESSAGES_MS = 1_000;
 
 /**

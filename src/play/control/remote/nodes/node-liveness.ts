@@ -86,7 +86,7 @@ export class NodeLiveness {
     for (const { node, status, sinceUs, command } of processes) {
       const isRepeated = sinceUs === this.#changesUs.get(node)?.[0];
       if (sinceUs !== undefined && !this.#admitChange(node, sinceUs)) continue;
-      // A process can stop again before the page has reached it.
+      // A process can stop again before the page has reached it. A slower stream that repeats the last stop does not show that.
       if (status !== 'up' && !isRepeated && this.#starts.get(node)?.atUs !== undefined) this.recordReturn(node);
       const known = this.#known.world?.machines[node]?.status;
       if (this.#processes.get(node) !== status) this.#statusSinceUs.set(node, this.#known.nowUs());
